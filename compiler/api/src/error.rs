@@ -183,14 +183,16 @@ impl From<SimError> for Error {
             SimError::Disagreement { .. } => {
                 input.help("this is a bug in evc: report it with the specification and this seed")
             }
-            SimError::Unrepeatable { .. } => {
-                input.help("check whether a class of the claim faults: `evc sim --check` says so")
-            }
+            SimError::Unrepeatable { .. } => input.help(
+                "use `evc sim --check` to see whether a class in the claim has a run-time error",
+            ),
             SimError::UnnamedLiars => input.help("name them, as in `--byzantine n3,n4`"),
             SimError::Unreadable { .. } => environment,
-            SimError::Reordering => environment.help("leave it out, or add `--links unordered`"),
+            SimError::Reordering => {
+                environment.help("leave out `--schedule random`, or add `--links unordered`")
+            }
             SimError::Unattackable(_) => environment
-                .help("remove that from the network file, or use `--delay 1..20` instead"),
+                .help("remove that effect from the network file, or use `--delay 1..20` instead"),
             SimError::Spool(_) => environment.help("set `TMPDIR` to a folder with room for it"),
         }
     }

@@ -247,11 +247,11 @@ impl Report {
             }
             Some(value) => format!("The initial value is {value}; `--initial` sets another one."),
         };
-        let more = if hidden > 0 { format!("; {hidden} more not shown") } else { String::new() };
+        let more = if hidden > 0 { format!(" ({hidden} more not shown)") } else { String::new() };
         let choice = (!others.is_empty()).then(|| {
             format!(
-                "The violation remains even if any of the other calls \
-                 (drawn dashed{more}) take effect."
+                "Dashed calls have an unknown outcome{more}; the violation remains whether or \
+                 not they take effect."
             )
         });
         (shown.into_iter().map(interval).collect(), [state].into_iter().chain(choice).collect())

@@ -112,7 +112,7 @@ fn decompress_gzip(path: &Path, input: Box<dyn BufRead>) -> Result<Box<dyn BufRe
     let mut text = MultiGzDecoder::new(&bytes[..]).take(EXPANDED_BYTES_MAX + 1);
     let length = io::copy(&mut text, &mut io::sink()).map_err(|error| {
         let error = Error::input(format!("`{name}` is compressed with gzip, and damaged: {error}"));
-        error.help("`gzip -dc` writes the part that is whole")
+        error.help("`gzip -dc` extracts the undamaged part")
     })?;
     if length > EXPANDED_BYTES_MAX {
         return Err(too_large("expands to", EXPANDED_BYTES_MAX));

@@ -70,7 +70,7 @@ pub fn first_violation_marks(verdicts: &Verdicts) -> Option<Violated> {
     verdicts.iter().find_map(|(claim, verdict)| {
         let Verdict::Violated(violation) = verdict else { return None };
         let title =
-            format!("violates {} {}", reference.kind_in_words(claim), reference.name(claim));
+            format!("violates {} `{}`", reference.kind_in_words(claim), reference.name(claim));
         Some(violation_marks(title, violation))
     })
 }
@@ -88,7 +88,7 @@ pub fn violation_marks(title: String, violation: &Violation) -> Violated {
 /// Returns the chart mark for the lemma `name`, which is false at the last event of `trace`.
 pub fn false_lemma_marks(name: &str, trace: &Trace) -> Violated {
     let last = trace.records().last().map(|record| (record.event, name.to_owned()));
-    Violated { title: format!("violates lemma {name}"), events: last.into_iter().collect() }
+    Violated { title: format!("violates lemma `{name}`"), events: last.into_iter().collect() }
 }
 
 /// Returns a phrase such as `` `x` is 3 `` for each event that shows `violation`, and for each of

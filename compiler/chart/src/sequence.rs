@@ -56,7 +56,7 @@ pub struct Scene<'a> {
 /// The result of a run, usually a violated claim, with the events that show it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violated {
-    /// The result, such as `violates invariant in_stock`.
+    /// The result, such as ``violates invariant `in_stock` ``.
     pub title: String,
     /// The events that violate the claim. Each has a label: the claim's name for the event, or the
     /// observed value.

@@ -100,7 +100,7 @@ pub fn search(words: &[String]) -> Option<String> {
     let mut text = glossary_hits(&all, &words.join(" "));
     text.extend(hits.iter().take(HITS_MAX).map(|(_, it)| it.format_search_hit(first)));
     if hits.len() > HITS_MAX {
-        text += &format!("… and {} more; another word narrows them\n", hits.len() - HITS_MAX);
+        text += &format!("… and {} more; add a word to narrow the search\n", hits.len() - HITS_MAX);
     }
     (!hits.is_empty()).then_some(text)
 }

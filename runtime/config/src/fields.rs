@@ -357,7 +357,7 @@ impl<'t> Field<'t> {
             None if known.len() > 1 => format!("the keys are `{}`", known.join("`, `")),
             _ => unknown_name_hint(self.key, "key", "keys", known),
         };
-        let message = format!("{owner} has no `{}`", self.key);
+        let message = format!("unknown key `{}` in {owner}", self.key);
         structure_error(self.key_span, message).here("unknown").help(help).into()
     }
 }

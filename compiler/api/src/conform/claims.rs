@@ -45,13 +45,14 @@ pub fn answer_for_verdict(verdict: &Verdict) -> Answer {
 pub fn missing_order_help(verdicts: &[Verdict], has_time: bool) -> String {
     let has = |gap| verdicts.contains(&Verdict::NotEvaluated(Obstacle::Open(gap)));
     let time = if has_time {
-        "help: timestamps do not settle the order: they are missing, differ by no more than the \
-         mapping's `tolerance`, or put a receipt before its send\n"
+        "help: the timestamps do not determine the order: either they are missing, or they \
+         differ by at most the mapping's `tolerance`, or they put a receipt before its send\n"
     } else {
-        "help: give `--map` a mapping with a key such as `time = \"$time\"`, or write the \
-                  lines to one file as they happen\n"
+        "help: to order the events, either name the timestamp in a mapping (`--map`), as in \
+         `time = \"$time\"`, or log all events to one file as they happen\n"
     };
-    let cause = "help: log the sender of each receipt, or make the messages differ\n";
+    let cause =
+        "help: log the sender of each received message, or make the messages distinguishable\n";
     let fixes = [(Gap::Time, time), (Gap::Cause, cause)];
     fixes.into_iter().filter(|(gap, _)| has(*gap)).map(|(_, fix)| fix).collect()
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use evc_base::SourceMap;
+use evc_base::{SourceMap, count_with_noun};
 use evc_conform::{
     Kind, Line, Mapping, Model, Options, Places, Precedence, Reader, Refusal, Search,
 };
@@ -140,7 +140,8 @@ fn check_log(
         }
         Ending::Refused(refusal) => Err(refusal),
         Ending::Interrupted(waiting) => {
-            let text = format!("interrupted while {waiting} statements were not explained yet\n");
+            let waiting = count_with_noun(waiting as u64, "log statement");
+            let text = format!("interrupted with {waiting} still unchecked\n");
             return Ok(Report::new(name, &log, Outcome::Interrupted, text));
         }
     };
@@ -242,20 +243,20 @@ fn retry_in_file_order(
         search.add(line);
     }
     let Err(by_file) = search.explain(u64::MAX) else {
-        let order = "  this mismatch occurs with the lines sorted by time; in file order, \
-                     a run explains them\n";
+        let order = "  this mismatch occurs if the lines are sorted by time; in file order, the \
+                     log matches a run\n";
         return Refused { refusal: by_time, answer: Answer::Unknown, order };
     };
     let is_certain =
         [&by_time, &by_file].iter().all(|it| subject::answer_for_refusal(it) == Answer::No);
     let answer = if is_certain { Answer::No } else { Answer::Unknown };
     if by_file.origin().order > by_time.origin().order {
-        let order = "  this mismatch occurs with the lines in file order; sorted by time, \
-                     an earlier line fails\n";
+        let order = "  this mismatch occurs if the lines are in file order; if they are sorted \
+                     by time, a mismatch occurs earlier\n";
         Refused { refusal: by_file, answer, order }
     } else {
-        let order = "  this mismatch occurs with the lines sorted by time; in file order, \
-                     a line fails too\n";
+        let order = "  this mismatch occurs if the lines are sorted by time; in file order, \
+                     there is a mismatch too\n";
         Refused { refusal: by_time, answer, order }
     }
 }

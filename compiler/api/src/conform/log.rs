@@ -43,7 +43,10 @@ impl Log<'_> {
     pub fn end(&mut self, file: usize, host: &dyn Host) -> Result<Vec<Line>, Unread> {
         let FileEnd { lines, ignored, .. } = self.reader.end(file, &self.file_stem(file))?;
         if let Some(error) = ignored {
-            host.note(&format!("{}; it is the last one, and is ignored", self.told(file, &error)));
+            host.note(&format!(
+                "{}; evc ignores this line, because it is the last of its file",
+                self.told(file, &error)
+            ));
         }
         Ok(lines)
     }
@@ -95,7 +98,8 @@ impl Log<'_> {
         };
         let help = match &self.reader.unlisted()[..] {
             _ if unread.is_some_and(|(_, content)| !content.has_objects) => {
-                "no line is JSON or logfmt: describe plain text with `pattern` in a mapping"
+                "no line is JSON or logfmt; to read plain text, set `pattern` to a regular \
+                 expression in a mapping (`--map`)"
                     .to_owned()
             }
             _ if mapping.is_native() => {
@@ -105,7 +109,7 @@ impl Log<'_> {
                      mapping"
                 )
             }
-            [] => "compare `event`, `name` and `skip` of the mapping with the lines".to_owned(),
+            [] => "check that the mapping's keys `event`, `name` and `skip` fit the log".to_owned(),
             names => {
                 format!(
                     "the log has lines named {}: add entries for them under `[lines]` in the \

@@ -30,7 +30,8 @@ pub fn describe_refusal(
     let doubt = match refusal.certainty {
         Certainty::Certain => None,
         Certainty::Recent => Some(
-            "`--follow` has forgotten old choices or messages; without `--follow`, all are kept"
+            "a matching run may still exist, because `--follow` discards old alternatives and \
+             messages; check the log without `--follow`"
                 .into(),
         ),
         Certainty::Limited if is_inferring => {
@@ -66,8 +67,9 @@ fn describe_skipped_lines(unknown: &[UnknownLine], place: &dyn Fn(Origin) -> Str
             0 => format!("  {} was skipped, because {reason}\n", place(*origin)),
             more => {
                 format!(
-                    "  {} and {more} more like it were skipped, because {reason}\n",
-                    place(*origin)
+                    "  {} and {} were skipped, because {reason}\n",
+                    place(*origin),
+                    count_with_noun(more, "similar line")
                 )
             }
         }
@@ -155,7 +157,11 @@ pub fn summarise_explained_log(
     let mut unlisted = log.reader.unlisted();
     unlisted.retain(|name| log.reader.unknown().iter().all(|it| it.name.as_ref() != Some(name)));
     if !unlisted.is_empty() {
-        text.push_str(&format!("the mapping has no entry for {}\n", quoted_list(&unlisted)));
+        text.push_str(&format!(
+            "the mapping has no entry for lines named {}, so they can report a state, but no \
+             event\n",
+            quoted_list(&unlisted)
+        ));
     }
     text.push_str(&describe_faults(trace));
     let mut counts: BTreeMap<&str, u64> = BTreeMap::new();

@@ -144,7 +144,7 @@ impl Placed {
     /// Names the first respect in which this report's search differs from the search of `other`.
     fn first_difference(&self, other: &Self) -> Option<String> {
         if self.report.search.texts != other.report.search.texts {
-            Some("texts, configuration and version of evc".to_owned())
+            Some("source files, configuration and version of evc".to_owned())
         } else if self.report.part.count != other.report.part.count {
             Some("number of parts".to_owned())
         } else {

@@ -29,7 +29,7 @@ impl FromStr for Part {
             Some(Self { index: index.parse().ok()?, count: count.parse().ok()? })
         };
         let part = text.split_once('/').and_then(read).filter(|part| part.index < part.count);
-        part.ok_or("expected the number of a part, from 0, and that of all parts, as in `0/8`")
+        part.ok_or("expected the index of a part (from 0) and the number of parts, as in `0/8`")
     }
 }
 

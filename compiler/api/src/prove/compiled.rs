@@ -33,11 +33,11 @@ pub enum Lowering {
 }
 
 impl Lowering {
-    /// Returns the phrase that follows `for` in a verdict, as in `proved, for the interpreter`.
+    /// Returns the phrase by which a verdict names this use, such as `the interpreter`.
     pub fn description(self) -> &'static str {
         match self {
             Self::Interpreter => "the interpreter",
-            Self::Rust => "generated Rust",
+            Self::Rust => "the Rust generator",
             Self::NoPasses => "the variant `no-passes`",
             Self::Proof => "the prover",
         }
@@ -135,7 +135,7 @@ impl Compared {
             return None;
         };
         let claim = format!(
-            "the claim that the system for {} is compiled correctly",
+            "the claim that the automaton for {} is compiled correctly",
             self.lowering.description()
         );
         let reason = format!("it is {reason}");
@@ -181,7 +181,7 @@ pub(super) fn decisive_result(all: &[Compared]) -> Option<&Compared> {
 }
 
 /// Returns the combined answer and verdict text for the results `all`. The text names the systems
-/// that it covers, as in `proved, for the interpreter and generated Rust`.
+/// that it covers, as in `proved, for the automaton that evc gives to the Rust generator`.
 ///
 /// # Panics
 /// If there is no result.
@@ -191,10 +191,11 @@ pub(super) fn combined_verdict(all: &[Compared], sources: &SourceMap) -> (Answer
     if answer != Answer::Yes {
         return (
             answer,
-            format!("{words} (in the system for {})", decisive.lowering.description()),
+            format!("{words} (in the automaton for {})", decisive.lowering.description()),
         );
     }
     let proved = all.iter().filter(|it| it.is_proved());
     let covered: Vec<String> = proved.map(|it| it.lowering.description().to_owned()).collect();
-    (answer, format!("{words}, for {}", join_with_and(&covered)))
+    let automata = if covered.len() == 1 { "automaton" } else { "automata" };
+    (answer, format!("{words}, for the {automata} that evc gives to {}", join_with_and(&covered)))
 }

@@ -1,14 +1,12 @@
 //! Lists the claims and lemmas that a proof has not tried, or has not proved.
 
-use evc_base::count_with_noun;
-
 use super::text;
 use super::verdicts::Verdicts;
 use crate::answer::Answer;
 use crate::left_out::{LeftOut, Omission, OmissionKind};
 
 /// The reason given for a claim or lemma that was tried but not proved.
-pub const NO_PROOF: &str = "no proof was found";
+pub const NO_PROOF: &str = "the proof attempt did not succeed";
 
 /// Lists the claims and lemmas that `verdicts` leaves unproved or untried. `unselected` names the
 /// claims that `--check` did not select.
@@ -16,21 +14,18 @@ pub fn proof_omissions(verdicts: &Verdicts, unselected: &[String]) -> LeftOut {
     let Verdicts { findings, searched, .. } = verdicts;
     let judgements = &findings.judgements;
     let mut left_out = LeftOut::default();
-    let mut open_lemmas = 0_u64;
-    for judgement in judgements {
-        if text::answer_for_verdict(&judgement.verdict) == Answer::Yes {
-            continue;
+    for (kind, is_lemma) in [(OmissionKind::Claim, false), (OmissionKind::Lemma, true)] {
+        for judgement in judgements.iter().filter(|it| it.is_lemma == is_lemma) {
+            if text::answer_for_verdict(&judgement.verdict) == Answer::Yes {
+                continue;
+            }
+            let reason = if text::assumes_other_lemmas(judgement) {
+                "`--alone` assumes the other lemmas without proof"
+            } else {
+                NO_PROOF
+            };
+            left_out.add(Omission::named(kind, [judgement.name.as_str()], reason));
         }
-        if judgement.is_lemma {
-            open_lemmas += 1;
-        } else {
-            let name = judgement.name.as_str();
-            left_out.add(Omission::named(OmissionKind::Claim, [name], NO_PROOF));
-        }
-    }
-    if open_lemmas > 0 {
-        let lemmas = count_with_noun(open_lemmas, "lemma");
-        left_out.add(Omission::described(OmissionKind::Lemma, lemmas, NO_PROOF));
     }
     if judgements.is_empty() && searched.is_empty() {
         left_out.add(Omission::described(OmissionKind::Claim, "all claims", "nothing is claimed"));

@@ -35,8 +35,8 @@ pub const RUNS: u64 = 12;
 const STEPS: [u64; 3] = [40, 150, 400];
 
 /// The result line for the case that no run can be simulated.
-const NO_RUNS: &str = "no runs were simulated: that needs a lemma that can be checked on a run, \
-                       and a configuration that sets all parameters, including those of the proof";
+const NO_RUNS: &str = "no runs were simulated: evc needs a lemma that it can check on a run, and \
+                       a configuration that sets all parameters, including those of the proof";
 
 /// A lemma that is false in a run.
 pub struct FalseLemma {

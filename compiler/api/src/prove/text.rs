@@ -31,7 +31,7 @@ const SHOWN_EVENTS_MAX: u64 = 40;
 /// The report lines that state the failure model of a proof without Byzantine nodes.
 const HONEST: &str = "\
     links: messages may be delayed, reordered, lost or duplicated; only `input` messages come \
-    from outside\n\
+    from outside the system\n\
     nodes: any node may stop; no node is Byzantine or loses its state\n";
 
 /// The report lines that state the failure model of a proof with Byzantine nodes.
@@ -44,11 +44,11 @@ const LYING: &str = "\
 /// messages and stopped nodes.
 const FAIR: &str = "\
     links: messages may be delayed, reordered or duplicated; only `input` messages come from \
-    outside\n\
+    outside the system\n\
     nodes: no node is Byzantine or loses its state\n";
 
 const FAULTS: &str =
-    "faults: a step may have a run-time error, such as an overflow; it then has no effect\n";
+    "faults: a step may have a run-time error, such as an overflow; such a step has no effect\n";
 
 /// Returns the answer and the verdict text for the comparison of an automaton with its classes.
 pub fn describe_sameness(sameness: &Sameness, sources: &SourceMap) -> (Answer, String) {
@@ -102,15 +102,15 @@ pub fn render_verdicts(verdicts: &Verdicts, style: &Style) -> String {
     text += &describe_failure_model(verdicts);
     let assumed = verdicts.describe_assumptions();
     if !assumed.is_empty() {
-        text += &format!("assumed: {}\n", assumed.join("; and "));
+        text += &format!("assumed: {}\n", assumed.join("; "));
     }
     if !impossible.is_empty() {
-        text += &format!("never happens: {}\n", quoted_list(impossible));
+        text += &format!("never happens: {}\n", describe_impossible(impossible));
     }
     for judgement in judgements.iter().filter(|judgement| !judgement.impossible.is_empty()) {
         let line = format!(
             "never happens: {}{}\n",
-            quoted_list(&judgement.impossible),
+            describe_impossible(&judgement.impossible),
             assumptions_suffix(judgement)
         );
         if !text.contains(&line) {
@@ -121,6 +121,26 @@ pub fn render_verdicts(verdicts: &Verdicts, style: &Style) -> String {
         text += &format!("cross-check: {}\n", describe_trial_search(verdicts));
     }
     text
+}
+
+/// Names the messages and actions that never happen, as in ``the message or action `take` ``.
+fn describe_impossible(names: &[String]) -> String {
+    let kind = if names.len() == 1 { "message or action" } else { "messages or actions" };
+    format!("the {kind} {}", list_names(names))
+}
+
+/// Quotes `names` and joins them, as in `` `a`, `b` and `c` ``. A long list is cut.
+fn list_names(names: &[impl AsRef<str>]) -> String {
+    let list = quoted_list(names);
+    match list.rsplit_once(", ") {
+        Some((first, last)) if last.ends_with('`') => format!("{first} and {last}"),
+        _ => list,
+    }
+}
+
+/// Makes `names` the subject of a sentence, as in `` `a` is `` or `` `a` and `b` are ``.
+fn names_with_verb(names: &[&str]) -> String {
+    format!("{} {}", list_names(names), if names.len() == 1 { "is" } else { "are" })
 }
 
 fn is_inductive(judgement: &Judgement) -> bool {
@@ -142,7 +162,7 @@ fn describe_failure_model(verdicts: &Verdicts) -> String {
     format!(
         "{FAIR}the proofs of all claims except {} also allow lost messages, stopped nodes and \
          run-time errors\n",
-        quoted_list(&names)
+        list_names(&names)
     )
 }
 
@@ -155,7 +175,7 @@ fn has_assumption(judgement: &Judgement, name: &str) -> bool {
 pub fn describe_method(Verdicts { choosing_word, sources, .. }: &Verdicts) -> Option<String> {
     let word = (*choosing_word)?;
     Some(format!(
-        "path by path, because the proof uses `{}` at {}",
+        "path by path (symbolic execution), because the proof uses the keyword `{}` at {}",
         sources.quote(word),
         source_location(word, sources)
     ))
@@ -240,9 +260,9 @@ fn vacuous_claims_suffix(Verdicts { findings, trial, .. }: &Verdicts) -> String 
         String::new()
     } else {
         format!(
-            "; vacuous in the cross-check with `{}`: {}",
-            searched.config.display(),
-            quoted_list(&names)
+            "; however, {} vacuous in the cross-check with `{}`",
+            names_with_verb(&names),
+            searched.config.display()
         )
     }
 }
@@ -253,7 +273,7 @@ fn is_vacuous(status: &Status) -> bool {
 
 /// Returns whether `judgement` is proved only under the assumption that the other lemmas hold, as
 /// with `--alone`.
-fn assumes_other_lemmas(judgement: &Judgement) -> bool {
+pub fn assumes_other_lemmas(judgement: &Judgement) -> bool {
     matches!(&judgement.verdict, Verdict::Dependent(lemma) if lemma == OTHER_LEMMAS)
 }
 
@@ -266,11 +286,17 @@ fn describe_open_claims(all: &[Judgement], open: &[&Judgement]) -> String {
     };
     if open.iter().all(|judgement| claim_keyword(judgement) == "convergence") {
         let names: Vec<&str> = open.iter().map(|judgement| &*judgement.name).collect();
-        let are =
-            if names.len() == 1 { "is not a safety property" } else { "are not safety properties" };
+        let noun = if names.len() == 1 { "claim" } else { "claims" };
         let (_, claims) = share(false);
-        let proved = count_with_noun((claims - names.len()) as u64, "claim");
-        return format!("{} {are}; {proved} proved", quoted_list(&names));
+        let proved = match claims - names.len() {
+            0 => String::new(),
+            1 => "; 1 other claim is proved".to_owned(),
+            count => format!("; {count} other claims are proved"),
+        };
+        return format!(
+            "proofs do not cover the convergence {noun} {}{proved}",
+            list_names(&names)
+        );
     }
     let part = |is_lemma, noun| {
         let (open, count) = share(is_lemma);
@@ -290,7 +316,7 @@ pub fn render_given_up(reason: &str, interim: &[Outcome], palette: &Palette) -> 
 
 /// The reason for giving up at a time limit.
 pub fn limit(seconds: u64) -> String {
-    format!("the limit of {} was reached", count_with_noun(seconds, "second"))
+    format!("the time limit of {} was reached", count_with_noun(seconds, "second"))
 }
 
 /// Returns [`Answer::Yes`] if `verdict` is `Proved`, and [`Answer::Unknown`] otherwise.
@@ -325,21 +351,21 @@ fn describe_verdict(judgement: &Judgement, verdicts: &Verdicts) -> String {
         Verdict::Vacuous => {
             format!(
                 "vacuous: the assumptions, including {}, contradict each other",
-                quoted_list(&judgement.assumed)
+                list_names(&judgement.assumed)
             )
         }
         Verdict::NoStep => format!("vacuous: no message can be received{assuming}"),
         Verdict::Dependent(lemma) if lemma == OTHER_LEMMAS => format!("not proved: {HOLDS}"),
         Verdict::Dependent(lemma) => {
-            format!("not proved: it may need `{lemma}`, which is not proved")
+            format!("not proved: its proof may depend on `{lemma}`, which is not proved")
         }
         Verdict::NotEnsured(None) => {
             "not proved: the solver cannot show it by induction on the list".to_owned()
         }
         Verdict::NotEnsured(Some(function)) => format!(
             "not proved: the solver cannot show it from the body of `{function}`\n  \
-             note: in case the call never returns, the contract must also hold of a default \
-             result: the first argument that has the result's type, or else an empty value"
+             note: because a call may never return, the contract must also hold for a default \
+             result (the first argument that has the result's type, or else an empty value)"
         ),
         Verdict::NotProved(_) if let Some(lemma) = verdicts.false_lemma_for(judgement) => {
             format!("not proved: {}", explain_false_lemma(lemma, &verdicts.path))
@@ -360,12 +386,17 @@ fn describe_verdict(judgement: &Judgement, verdicts: &Verdicts) -> String {
 fn assumptions_suffix(judgement: &Judgement) -> String {
     match &judgement.assumed[..] {
         [] => String::new(),
-        names => format!(", assuming {}", quoted_list(names)),
+        names => format!(", assuming {}", list_names(names)),
     }
 }
 
-fn join_assumptions(assumptions: &[Assumption]) -> String {
-    assumptions.iter().map(ToString::to_string).collect::<Vec<_>>().join("; and ")
+/// Returns a noun phrase for each of `assumptions`, such as ``the assumption `positive` ``.
+fn name_assumptions(assumptions: &[Assumption]) -> Vec<String> {
+    let name = |assumption: &Assumption| match assumption {
+        Assumption::Constraint { .. } => assumption.to_string(),
+        _ => format!("the assumption {assumption}"),
+    };
+    assumptions.iter().map(name).collect()
 }
 
 /// Returns the verdict that replaces `proved` for the judgement at `index`, if the `trial` search
@@ -384,11 +415,11 @@ fn overturned_verdict(
         Refutation::Run { claim, breach } => (claim, breach),
         Refutation::Fault if has_assumption(judgement, NO_FAULTS) => {
             return not_proved(&format!(
-                "its proof assumes `{NO_FAULTS}`, but the run below has a fault"
+                "its proof assumes `{NO_FAULTS}`, but the run below has a run-time error"
             ));
         }
         Refutation::Fault => return None,
-        Refutation::Miscompiled => return not_proved("the search finds a miscompilation"),
+        Refutation::Miscompiled => return not_proved("the cross-check finds a miscompilation"),
     };
     match breach {
         _ if index == *claim => Some((Answer::No, format!("violated: {}", explain_breach(breach)))),
@@ -398,7 +429,10 @@ fn overturned_verdict(
         Breach::Certain(_) => None,
         Breach::Possible(_) | Breach::Absent => {
             let violated = &judgements.get(*claim).expect("the trial has found it there").name;
-            not_proved(&format!("it was proved together with `{violated}`, which is violated"))
+            not_proved(&format!(
+                "evc withdraws its proof, because the same proof covers `{violated}`, which is \
+                 violated"
+            ))
         }
     }
 }
@@ -407,15 +441,23 @@ fn overturned_verdict(
 /// has a bug.
 fn explain_breach(breach: &Breach) -> String {
     match breach {
-        Breach::Certain(broken) => {
-            format!("the run below breaks an assumption of the proof: {}", join_assumptions(broken))
-        }
-        Breach::Possible(unknown) => format!(
-            "the run below may break an assumption of the proof: {}\n  \
-             note: evc cannot evaluate these assumptions on a run; if the run meets them, please \
-             report a bug",
-            join_assumptions(unknown)
+        Breach::Certain(broken) => format!(
+            "the proof does not cover the run below, which breaks {}",
+            join_with_and(&name_assumptions(broken))
         ),
+        Breach::Possible(unknown) => {
+            let (these, them) = if unknown.len() == 1 {
+                ("this assumption", "it")
+            } else {
+                ("these assumptions", "them")
+            };
+            format!(
+                "the proof relies on {}, which the run below may break\n  \
+                 note: evc cannot evaluate {these} on a run; if the run meets {them}, please \
+                 report a bug",
+                join_with_and(&name_assumptions(unknown))
+            )
+        }
         Breach::Absent => {
             "the run below meets all that the proof assumes, so evc has a bug: please report it"
                 .to_owned()
@@ -433,24 +475,24 @@ pub fn describe_trial_search(verdicts: &Verdicts) -> String {
     let Searched { config, excluded, broken, covers_faults, statuses, refutation, .. } =
         &**searched;
     let result = match refutation {
-        None if statuses.is_empty() => "no fault, and can check no proved claim",
-        None if *covers_faults => "no fault, and no violation of a proved claim",
+        None if statuses.is_empty() => "no run-time error, but cannot check any proved claim",
+        None if *covers_faults => "no run-time error and no violation of a proved claim",
         None => "no violation of a proved claim",
-        Some(Refutation::Fault) => "a fault",
+        Some(Refutation::Fault) => "a run-time error",
         Some(Refutation::Run { .. }) => "a violation",
         Some(Refutation::Miscompiled) => "a miscompilation",
     };
     let mut text = format!("a short search with `{}` finds {result}", config.display());
     if !excluded.is_empty() {
         let likeness = if verdicts.has_liars() { "" } else { "like the proof, " };
-        text += &format!("; {likeness}the search does not cover: {}", excluded.join(", "));
+        text += &format!("; {likeness}the search leaves out {}", join_with_and(excluded));
     }
     let mut add = |words: &str, is_wanted: fn(&Status) -> bool| {
         let wanted = statuses.iter().filter(|(_, status)| is_wanted(status));
         let names: Vec<&str> =
             wanted.filter_map(|(index, _)| Some(&*judgements.get(*index)?.name)).collect();
         if !names.is_empty() {
-            text += &format!("; {words}: {}", quoted_list(&names));
+            text += &format!("; {} {words}", names_with_verb(&names));
         }
     };
     if refutation.is_none() {
@@ -461,8 +503,8 @@ pub fn describe_trial_search(verdicts: &Verdicts) -> String {
     // The verdict on a violated claim already names the broken assumptions.
     if matches!(refutation, None | Some(Refutation::Fault)) && !broken.is_empty() {
         text += &format!(
-            "; that configuration breaks an assumption of the proof: {}",
-            join_assumptions(broken)
+            "; the proof does not cover this configuration, which breaks {}",
+            join_with_and(&name_assumptions(broken))
         );
     }
     text
@@ -494,8 +536,9 @@ fn explain_failed_induction(
         ),
     };
     if failed.is_some_and(|it| it.is_ranked) {
-        text += "\n  note: the promised event may then not have happened, although no message of \
-                 the ranking is pending (each is unsent, or an equal one has already arrived)";
+        text += "\n  note: until the promised event happens, some message of the ranking must be \
+                 in flight, but here there may be none (copies of a message that has already \
+                 arrived do not count)";
     }
     for span in unknown.iter().take(UNKNOWN_MAX) {
         let code = sources.quote(*span);
@@ -518,16 +561,16 @@ fn explain_open_goal(failure: &Failure, judgement: &Judgement, verdicts: &Verdic
     let goal = failure.conjunct.map_or_else(|| "it".to_owned(), |at| format!("its conjunct {at}"));
     let mut text = format!("the solver cannot show {goal} {}", failure.place);
     for (span, value) in &failure.decisions {
-        let outcome = if *value { "holds" } else { "fails" };
         text += &format!(
-            "\n  note: on this path, the test at {} {outcome}",
+            "\n  note: on this path, the condition at {} is {value}",
             source_location(*span, &verdicts.sources)
         );
     }
     let proof = &verdicts.proof;
+    let subject = if judgement.is_lemma { "lemma" } else { "claim" };
     text += &format!(
-        "\n  help: if it is true, add the missing fact as a lemma to `{proof}`, or add a hint \
-         with `have`"
+        "\n  help: if the {subject} is true, add the missing fact as a lemma to `{proof}`, or add \
+         a hint with `have`"
     );
     if judgement.is_lemma {
         text += &format!("; `--check {} --alone` tries only this lemma", judgement.name);

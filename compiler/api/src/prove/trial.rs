@@ -139,7 +139,9 @@ impl Trial {
             return Ok(Self::Skipped("no proved claim can be checked on a run".to_owned()));
         }
         let Some(config) = named.map(Path::to_owned).or_else(|| beside(subject.files, file)) else {
-            return Ok(Self::Skipped("no configuration is beside the specification".to_owned()));
+            return Ok(Self::Skipped(
+                "no configuration was found beside the specification".to_owned(),
+            ));
         };
         match search_configuration(subject, &config, named.is_some(), host) {
             Err(Error::Input(reason) | Error::Environment(reason)) if named.is_none() => Ok(
@@ -185,11 +187,12 @@ fn search_configuration(
         excluded.push("Byzantine nodes".to_owned());
     }
     if has_fresh_restarts(&mut deployment)? {
-        excluded.push("restarts without state".to_owned());
+        excluded.push("restarts that lose state".to_owned());
     }
     let Deployment { analysis, mut configuration, .. } = deployment;
     let intruders = remove_non_inputs(&mut configuration);
-    excluded.extend(intruders.iter().map(|name| format!("`{name}` from outside")));
+    excluded
+        .extend(intruders.iter().map(|name| format!("`{name}` messages from outside the system")));
     configuration.verify.limits.seconds = None;
     configuration.verify.limits.local = None;
     let deployment = Deployment::prepare(analysis, configuration, sources, Vec::new()).deployment?;
@@ -212,7 +215,7 @@ fn search_configuration(
         Case::run_auxiliary_search(settings.clone(), deployment.clone(), is_proved, host)?;
     if brief.findings.claims.is_empty() && !subject.assumes_no_faults() {
         return Ok(Trial::Skipped(format!(
-            "`{}` lacks a parameter of the proof",
+            "`{}` does not set all parameters of the proof",
             config.display()
         )));
     }

@@ -149,7 +149,7 @@ impl AttackReport {
         let series = self.series.iter().map(Series::to_string);
         let before: String = series.chain(self.run.iter().map(|run| run.text(style))).collect();
         let left_out = self.left_out().text(style);
-        format!("{before}{left_out}attack on {}: {verdict}\n", self.claim)
+        format!("{before}{left_out}attack on `{}`: {verdict}\n", self.claim)
     }
 
     /// The verdict, as a line of JSON.

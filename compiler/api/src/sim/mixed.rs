@@ -130,11 +130,15 @@ fn reject_unsupported_options(
         (run.dup_rate != usual.dup_rate, "--dup-rate", draws),
         (!run.crash_at.is_empty(), "--crash-at", draws),
         (network.is_some(), "--network", draws),
-        (run.duration_ms.is_some(), "--duration", "it has no clock: use `--steps`"),
+        (run.duration_ms.is_some(), "--duration", "that schedule has no clock: use `--steps`"),
         (!run.twins.is_empty(), "--twins", "use `--byzantine`"),
         (!replay.is_empty(), "--replay", "leave out `--schedule`"),
-        (*engine != Engine::Interp, "--engine", "use `--trace`, and replay that with the engine"),
-        (*no_claims, "--no-claims", "its runs depend on the properties: leave the option out"),
+        (
+            *engine != Engine::Interp,
+            "--engine",
+            "record the run with `--trace`, and replay it with `--engine`",
+        ),
+        (*no_claims, "--no-claims", "mixed runs depend on the claims: leave out `--no-claims`"),
     ];
     match others.into_iter().find(|(is_set, ..)| *is_set) {
         Some((_, option, help)) => {

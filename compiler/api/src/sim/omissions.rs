@@ -8,7 +8,7 @@ use evc_sim::{Claims, REQUESTS_MAX, Run, Settings, Survey, Verdicts};
 use crate::left_out::{LeftOut, Omission, OmissionKind};
 
 /// The reason given for a claim whose verdict depends on events after the end of the run.
-const UNFINISHED: &str = "the run may go on";
+const UNFINISHED: &str = "the run has not ended, and later events could change the verdict";
 
 /// Lists the claims that have no verdict on a run. A claim that only waits for later events is
 /// accepted, because no finite run can violate it.
@@ -48,15 +48,20 @@ pub(crate) fn skips_claims(deployment: &Deployment, no_claims: bool) -> bool {
 /// `steps` steps.
 pub(crate) fn step_limit_omission(runs: u64, steps: u64) -> Omission {
     let description = format!("the rest of {}", count_with_noun(runs, "run"));
-    let reason = format!("`--steps` is {steps} by default");
+    let reason = format!("a run stops after {steps} steps unless `--steps` allows more");
     Omission::described(OmissionKind::Run, description, reason).accepted()
 }
 
 /// Returns the omission for runs with more than `REQUESTS_MAX` requests from a client that has no
 /// `times` in the configuration.
 pub(crate) fn request_limit_omission() -> Omission {
-    let description = format!("the runs with more than {REQUESTS_MAX} requests of a client");
-    Omission::described(OmissionKind::Run, description, "`[[clients]]` has no `times`").accepted()
+    let description = format!("runs in which a client sends more than {REQUESTS_MAX} requests");
+    Omission::described(
+        OmissionKind::Run,
+        description,
+        "that is the limit if `[[clients]]` does not set `times`",
+    )
+    .accepted()
 }
 
 /// Lists what one run has left out.
@@ -77,8 +82,13 @@ pub(super) fn survey_omissions(survey: &Survey) -> LeftOut {
     for claim in survey.unevaluated_claims() {
         let omission = |reason| Omission::named(OmissionKind::Claim, [claim.name], reason);
         left_out.add(match claim.refusal {
-            Some(refusal) => omission(format!("a run has the verdict `not evaluated`: {refusal}")),
-            None => omission("some runs may go on".to_owned()).accepted(),
+            Some(refusal) => {
+                omission(format!("evc reached no verdict in at least one run: {refusal}"))
+            }
+            None => omission(
+                "some runs have not ended, and later events could change the verdict".to_owned(),
+            )
+            .accepted(),
         });
     }
     left_out.add_all(&accepted_survey_omissions(survey));
@@ -86,7 +96,7 @@ pub(super) fn survey_omissions(survey: &Survey) -> LeftOut {
 }
 
 /// Lists what a series of runs has left out on purpose: because of options or their defaults, or
-/// because a run tries only the values that occur in it.
+/// because evc tries only the values that occur in each run.
 pub(crate) fn accepted_survey_omissions(survey: &Survey) -> LeftOut {
     let mut left_out = LeftOut::default();
     if survey.skips_claims {
@@ -101,8 +111,9 @@ pub(crate) fn accepted_survey_omissions(survey: &Survey) -> LeftOut {
     let sampled: Vec<String> =
         survey.sampled_claims().iter().map(|name| format!("`{name}`")).collect();
     if !sampled.is_empty() {
-        let description = format!("some values of the variables in {}", join_with_and(&sampled));
-        let reason = "a run tries only the values that occur in it";
+        let description =
+            format!("some values of the quantified variables in {}", join_with_and(&sampled));
+        let reason = "evc tries only the values that occur in each run";
         left_out.add(Omission::described(OmissionKind::Claim, description, reason).accepted());
     }
     left_out

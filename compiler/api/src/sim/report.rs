@@ -192,7 +192,9 @@ fn summarise_run(run: &Run) -> String {
         if let Some(fault) = &record.offer_fault {
             let loc = record.loc;
             let event = record.event;
-            text.push_str(&format!("fault at {loc} in its actions after event {event}: {fault}\n"));
+            text.push_str(&format!(
+                "fault at {loc} after event {event}, while computing the enabled actions: {fault}\n"
+            ));
         }
     }
     text

@@ -205,7 +205,7 @@ impl Comparison {
                 .find_message(&entry.header)
                 .is_some_and(|it| it.direction == Direction::Internal);
             let waits = if may_wait {
-                ", and a node with such a message pending cannot be upgraded"
+                ", and a node cannot be upgraded while such a message is pending there"
             } else {
                 ""
             };
@@ -223,13 +223,13 @@ impl Comparison {
                 .find_message(&entry.header)
                 .is_some_and(|it| it.direction == Direction::Internal);
             let waits = if may_wait {
-                ", and a node with such a value pending cannot be upgraded"
+                ", and a node cannot be upgraded while such a message is pending there"
             } else {
                 ""
             };
             let limits = [missing(new, old, "old"), missing(old, new, "new").map(|it| it + waits)];
             let limits: Vec<String> = limits.into_iter().flatten().collect();
-            format!("; `{}` has a different body: {}", entry.header, limits.join(", and "))
+            format!("; `{}` has a changed type: {}", entry.header, limits.join(", and "))
         });
         let others: String = grown.chain(added).chain(gone).collect();
         self.add_line("messages", &format!("{} unchanged{others}", messages.same));
@@ -239,10 +239,12 @@ impl Comparison {
     /// plan of that downgrade.
     fn report_downgrade(&mut self, plan: &Plan<'_>, old: &Version<'_>) {
         for refusal in plan.refusals() {
-            self.add_line(
-                "rollback",
-                &format!("impossible until `{}` is changed: {refusal}", old.system.file),
+            let text = format!(
+                "impossible until `{}` is changed. That version would refuse the new state, \
+                 because {refusal}",
+                old.system.file
             );
+            self.add_line("rollback", &text);
         }
         if !plan.refusals().is_empty() {
             return;

@@ -6,6 +6,7 @@
 
 use std::fmt;
 
+use evc_base::count_with_noun;
 use evc_chart::sequence::Chart;
 use evc_config::Byzantine;
 use evc_runtime::remote::Remote;
@@ -72,7 +73,7 @@ pub fn agree(
         search_for_difference(&resolve_scope(settings, deployment.clone_inner(), host)?, host)
     })?;
     if has_liars {
-        let reason = "`--agree` has no Byzantine nodes";
+        let reason = "`--agree` does not try Byzantine messages";
         let omission =
             Omission::described(OmissionKind::Run, "the runs with Byzantine nodes", reason);
         agreement.left_out.add(omission.accepted());
@@ -184,22 +185,25 @@ impl Agreement {
     fn text_without_omissions(&self, style: &Style) -> String {
         let Self { name, network, coverage, agreed, end, .. } = self;
         let Coverage { states, transitions, .. } = coverage;
+        let states = count_with_noun(*states, "state");
+        let transitions = count_with_noun(*transitions, "transition");
+        let agreed = count_with_noun(*agreed, "local transition");
         let last = match end {
             End::Identical => "identical\n".to_owned(),
-            End::Cut(limit) => incomplete_verdict(*limit, coverage, *network),
+            End::Cut(limit) => incomplete_verdict(*limit, &[], coverage, *network) + "\n",
             End::Different(difference) => {
                 return format!(
                     "{name}: generated Rust and the interpreter differ after agreeing on \
-                     {transitions} transitions\n\n{}\nIn the last step of this run, {}.\nNo shorter \
-                     run has a difference.\n\ndifferent\n",
+                     {transitions}\n\n{}\nIn the last step of this run, {}.\nNo shorter run \
+                     has a difference.\n\ndifferent\n",
                     render_chart_and_steps(&difference.chart, style),
                     difference.reason
                 );
             }
         };
         format!(
-            "{name}: generated Rust and the interpreter agree on all {transitions} transitions of \
-             {states} states, {}; {agreed} local transitions\n{last}",
+            "{name}: generated Rust and the interpreter agree on all {transitions} of {states}, \
+             {}; evc compared {agreed}\n{last}",
             describe_environment(*network)
         )
     }

@@ -95,11 +95,11 @@ impl Case {
             let kind = self.reference.kind_in_words(*claim);
             let name = self.reference.name(*claim);
             match &self.goal {
-                Some(goal) => violation_marks(format!("reaches {goal}"), violation),
+                Some(goal) => violation_marks(format!("reaches `{goal}`"), violation),
                 None if self.findings.found.is_none() => {
-                    violation_marks(format!("seems to violate {kind} {name}"), violation)
+                    violation_marks(format!("seems to violate {kind} `{name}`"), violation)
                 }
-                None => violation_marks(format!("violates {kind} {name}"), violation),
+                None => violation_marks(format!("violates {kind} `{name}`"), violation),
             }
         });
         let violated = violated.or_else(|| {

@@ -44,7 +44,7 @@ impl Comparison {
                 answer if (answer == Answer::Yes) == *is_reached => {}
                 Answer::Yes | Answer::No => {
                     let found = ExpectedGoal::result_name(!is_reached);
-                    refuted.push(format!("`{name}` is `{found}`, not `{expected}`"));
+                    refuted.push(format!("`{name}` is `{found}`, but `{expected}` was expected"));
                 }
             }
         }
@@ -54,7 +54,10 @@ impl Comparison {
             if found == verdict.as_str() {
                 continue;
             }
-            let words = format!("`{name}` has the verdict `{found}`, not `{}`", verdict.as_str());
+            let words = format!(
+                "`{name}` has the verdict `{found}`, but `{}` was expected",
+                verdict.as_str()
+            );
             match status {
                 Status::Held(_) | Status::Violated | Status::Vacuous(_) | Status::Unsupposed(_) => {
                     refuted.push(words);
@@ -96,7 +99,7 @@ fn failure_without_claim(case: &Case) -> Option<&'static str> {
     if case.findings.false_lemma.is_some() {
         Some("a lemma is false")
     } else if found.claim.is_none() {
-        Some("a step faults")
+        Some("a step has a run-time error")
     } else {
         None
     }
@@ -106,11 +109,17 @@ fn failure_without_claim(case: &Case) -> Option<&'static str> {
 /// and goals are named.
 fn summarise_expectations(expectations: &[Expectation], goals: &[ExpectedGoal]) -> String {
     let others = expectations.iter().filter(|it| it.verdict != Expected::Held);
-    let mut parts: Vec<_> =
-        others.map(|it| format!("`{}` {}", it.name, it.verdict.as_str())).collect();
+    let describe = |Expectation { name, verdict, .. }: &Expectation| {
+        if *verdict == Expected::NoViolationFound {
+            format!("`{name}` has the verdict `{}`", verdict.as_str())
+        } else {
+            format!("`{name}` is {}", verdict.as_str())
+        }
+    };
+    let mut parts: Vec<_> = others.map(describe).collect();
     let held = expectations.len() - parts.len();
     let result = |it: &ExpectedGoal| {
-        format!("`{}` {}", it.name.text, ExpectedGoal::result_name(it.is_reached))
+        format!("`{}` is {}", it.name.text, ExpectedGoal::result_name(it.is_reached))
     };
     parts.extend(goals.iter().map(result));
     parts.extend((held > 0).then(|| format!("{} held", count_with_noun(held as u64, "claim"))));

@@ -1,5 +1,6 @@
 //! Describes what a search has covered.
 
+use std::borrow::Borrow;
 use std::collections::BTreeSet;
 
 use evc_base::{count_with_noun, join_with_and};
@@ -15,27 +16,41 @@ use crate::answer::Answer;
 const NAMED_MAX: usize = 8;
 
 /// Returns the `incomplete:` verdict for a search that reached `limit`, with the states and
-/// failures that it covered.
-pub fn incomplete_verdict(limit: Limit, coverage: &Coverage, network: Network) -> String {
+/// failures that it covered. `claims` names the claims that it was checking, if they are known.
+pub fn incomplete_verdict(
+    limit: Limit,
+    claims: &[String],
+    coverage: &Coverage,
+    network: Network,
+) -> String {
     let Coverage { states, unexplored, depth_covered, .. } = coverage;
     let limit = describe_limit(limit);
+    let claims: Vec<_> = claims.iter().map(|name| format!("`{name}`")).collect();
+    let search = if claims.is_empty() {
+        "The search".to_owned()
+    } else {
+        format!("While checking {}, the search", join_with_and(&claims))
+    };
     let near = match depth_covered {
         0 => String::new(),
-        depth => format!(", including all within {}", count_with_noun(*depth, "step")),
+        depth => {
+            format!(" (including all within {} of the start)", count_with_noun(*depth, "step"))
+        }
     };
     let rest = match unexplored {
         0 => String::new(),
-        states => format!("; {states} of the states had unexplored successors"),
+        1 => "; 1 state has unexplored successors".to_owned(),
+        states => format!("; {states} states have unexplored successors"),
     };
     let environment = describe_searched_environment(network);
     let states = count_with_noun(*states, "state");
-    format!("incomplete: {limit}. The search covered {states}{near}, {environment}{rest}")
+    format!("incomplete: {limit}. {search} covered {states}{near}, {environment}{rest}")
 }
 
-/// Says why a limit has ended a search, as in `there are more than 100 states`.
+/// Says why a limit has ended a search, as in `the search reached its limit of 100 states`.
 pub fn describe_limit(limit: Limit) -> String {
     if let Limit::Memory(bytes) = limit {
-        return format!("the search needs more than {} MiB of memory", bytes >> 20);
+        return format!("the search reached its memory limit of {} MiB", bytes >> 20);
     }
     limit.to_string()
 }
@@ -50,7 +65,8 @@ pub fn verdict_for_all_liar_sets(answer: Answer, count: usize, open: &[Vec<Loc>]
         (Answer::No, _) => format!("unreachable: {all}"),
         (Answer::Unknown, []) => unreachable!("some search had no verdict"),
         (Answer::Unknown, [first, ..]) => format!(
-            "incomplete: no verdict for {} of the {count} sets of Byzantine nodes, starting with {}",
+            "incomplete: no verdict for {} of the {count} sets of Byzantine nodes, starting with \
+             {}",
             open.len(),
             named(first)
         ),
@@ -95,22 +111,21 @@ fn describe_failures(network: Network, phrase: impl FnOnce(&str) -> String) -> S
     }
     clauses.extend(describe_crash_limit(crash));
     if copies < u32::MAX && duplicate != Network::ANY {
-        let equal = count_with_noun(copies, "equal message");
-        clauses.push(format!("a node has at most {equal} in flight to it"));
+        clauses.push(describe_copy_limit(copies));
     }
     match network.drift {
         None => {}
         Some(0) => clauses.push("clocks do not drift".to_owned()),
         Some(drift) => clauses.push(format!("clocks drift by at most {drift}%")),
     }
-    if lies != Network::ANY {
+    if lies == 0 {
+        clauses.push("Byzantine nodes send no messages".to_owned());
+    } else if lies != Network::ANY {
         clauses.push(format!("Byzantine nodes send at most {}", count_with_noun(lies, "message")));
     }
     let mut parts = Vec::new();
-    match &unlimited[..] {
-        [] => {}
-        [only] => parts.push(phrase(only)),
-        [others @ .., last] => parts.push(phrase(&format!("{} or {last}", others.join(", ")))),
+    if !unlimited.is_empty() {
+        parts.push(phrase(&join_with_or(&unlimited)));
     }
     if !clauses.is_empty() {
         parts.push(format!("assuming that {}", join_with_and(&clauses)));
@@ -134,6 +149,14 @@ fn describe_crash_limit(count: u32) -> Option<String> {
     }
 }
 
+/// Returns a phrase such as `at most 2 copies of each message are in flight to a node`.
+fn describe_copy_limit(count: u32) -> String {
+    match count {
+        1 => "at most 1 copy of each message is in flight to a node".to_owned(),
+        count => format!("at most {count} copies of each message are in flight to a node"),
+    }
+}
+
 /// Returns the report lines `links:` and `nodes:`, which say how links and nodes may fail. `is_any`
 /// means that the verdict holds for any link failures.
 pub fn describe_failure_model(scope: &Scope, network: Network, is_any: bool) -> String {
@@ -152,12 +175,8 @@ pub fn describe_failure_model(scope: &Scope, network: Network, is_any: bool) -> 
         (Links::Unordered, Delays::Timed) => "messages may be reordered",
         (Links::Fifo, Delays::Timed) => "messages arrive in order",
     };
-    let lost = network.waits().then(|| format!("; {}", describe_message_limit(drop, "lost")));
+    let lost = network.waits().then(|| format!("; {}", describe_losses(deployment, drop)));
     let lost = lost.unwrap_or_default();
-    let cuts = match describe_cut_links(deployment) {
-        Some(cuts) if network.waits() => format!("; {cuts}"),
-        _ => String::new(),
-    };
     let duplicated = describe_message_limit(duplicate, "duplicated");
     let failures = &deployment.environment;
     let crashing: Vec<Loc> =
@@ -182,7 +201,8 @@ pub fn describe_failure_model(scope: &Scope, network: Network, is_any: bool) -> 
             )
         }
         Delays::Any if crash == 0 || crashing.is_empty() => {
-            let hint = " (to test the loss of volatile state, add `--crashes 1 --recovery kept`)";
+            let hint = " (to test a restart that keeps only durable state, add `--crashes 1 \
+                        --recovery kept`)";
             format!(
                 "{nodes} stop for good; no node restarts{}",
                 if notices_restarts { hint } else { "" }
@@ -193,7 +213,7 @@ pub fn describe_failure_model(scope: &Scope, network: Network, is_any: bool) -> 
                 Recovery::Kept if notices_restarts => ", keeping only durable state".to_owned(),
                 Recovery::Kept => ", without losing state".to_owned(),
                 Recovery::Fresh if kept.is_empty() => String::new(),
-                Recovery::Fresh => format!("; the state is kept at {}", named(&kept)),
+                Recovery::Fresh => format!("; state survives a crash only at {}", named(&kept)),
             };
             format!(
                 "{nodes} stop for good; {}{state}",
@@ -204,7 +224,7 @@ pub fn describe_failure_model(scope: &Scope, network: Network, is_any: bool) -> 
     let links = if is_any {
         "messages may be delayed, reordered, lost or duplicated without limit".into()
     } else {
-        format!("{order}{lost}{cuts}; {duplicated}")
+        format!("{order}{lost}; {duplicated}")
     };
     format!("links: {links}\nnodes: {nodes}\n")
 }
@@ -223,11 +243,17 @@ fn describe_crashes(count: u32, nodes: &[Loc], all: usize) -> String {
     }
 }
 
-/// Describes the links that may be cut, if there are any.
-fn describe_cut_links(deployment: &Deployment) -> Option<String> {
+/// Describes the limit of `drop` lost messages and the links that may be cut, as in ``no message is
+/// lost (but the link `a:b` may be cut)``.
+fn describe_losses(deployment: &Deployment, drop: u32) -> String {
+    let lost = describe_message_limit(drop, "lost");
     let links = deployment.environment.cuts.iter().map(|[one, other]| format!("`{one}:{other}`"));
     let links: Vec<String> = links.collect();
-    (!links.is_empty()).then(|| format!("{} may be cut", join_with_and(&links)))
+    match &links[..] {
+        [] => lost,
+        [link] => format!("{lost} (but the link {link} may be cut)"),
+        _ => format!("{lost} (but the links {} may be cut)", join_with_and(&links)),
+    }
 }
 
 /// Returns a `client:` line for each client, which says which requests may arrive at which nodes,
@@ -254,9 +280,19 @@ pub fn describe_clients(deployment: &Deployment) -> String {
             Some(1) => format!("at most 1 `{header}` request"),
             Some(times) => format!("at most {times} `{header}` requests"),
         };
-        text.push_str(&format!("client: sends {times}{values} to {}\n", nodes.join(" or ")));
+        text.push_str(&format!("client: sends {times}{values} to {}\n", join_with_or(&nodes)));
     }
     text
+}
+
+/// Lists alternatives for a sentence, as in `delayed, lost or duplicated`.
+fn join_with_or<S: Borrow<str>>(choices: &[S]) -> String {
+    match choices {
+        [others @ .., last] if !others.is_empty() => {
+            format!("{} or {}", others.join(", "), last.borrow())
+        }
+        _ => choices.concat(),
+    }
 }
 
 /// Lists `nodes` for a sentence, as in `` `a` and `b` ``.
@@ -286,15 +322,11 @@ pub fn liveness_conditions(
     let Network { links, delays, drop, duplicate, crash, copies, .. } = network;
     let ordered =
         (is_any && links == Links::Fifo).then(|| "links keep the order of messages".to_owned());
-    let timed =
-        (is_any && delays == Delays::Timed).then(|| "delays are longer than deliveries".to_owned());
-    let few = (copies < u32::MAX && (is_any || duplicate == Network::ANY)).then(|| {
-        format!("a node has at most {} in flight to it", count_with_noun(copies, "equal message"))
-    });
-    let lost = (is_any || !network.waits()).then(|| match describe_cut_links(deployment) {
-        Some(cuts) => format!("{cuts}, {} otherwise", describe_message_limit(drop, "lost")),
-        None => describe_message_limit(drop, "lost"),
-    });
+    let timed = (is_any && delays == Delays::Timed)
+        .then(|| "timers are slower than the network".to_owned());
+    let few = (copies < u32::MAX && (is_any || duplicate == Network::ANY))
+        .then(|| describe_copy_limit(copies));
+    let lost = (is_any || !network.waits()).then(|| describe_losses(deployment, drop));
     let duplicated = is_any.then(|| describe_message_limit(duplicate, "duplicated"));
     let chosen = |nodes: &Option<BTreeSet<Loc>>| {
         nodes.as_ref().map(|nodes| named(&Vec::from_iter(nodes.iter().copied())))
@@ -308,8 +340,10 @@ pub fn liveness_conditions(
         }
         (count, Some(nodes)) => format!("only {count} of {nodes} may stop"),
     });
+    // A node that crashes also stops for a while, but this condition does not limit crashes.
+    let stopped = stopped.map(|words| if crash > 0 { words + " for good" } else { words });
     // A crash breaks connections, but the search loses their messages only within the `drop` limit.
     let kept = (links == Links::Fifo && crash > 0)
-        .then(|| "a crash loses no further message between nodes".to_owned());
+        .then(|| "a crash by itself loses no message between nodes".to_owned());
     [ordered, timed, few, lost, duplicated, stopped, kept].into_iter().flatten().collect()
 }

@@ -74,11 +74,11 @@ impl Case {
                 });
                 let fault = fault.expect("a run that violates no claim has a fault");
                 let least = match found.length {
-                    Length::Shortest => " No shorter run has a fault.",
+                    Length::Shortest => " No shorter run has a run-time error.",
                     Length::Needed => " No earlier step can be removed.",
                     Length::Any => "",
                 };
-                format!("The last step of this run faults in {fault}.{least}\n")
+                format!("This run ends with a run-time error in {fault}.{least}\n")
             }
         }
     }
@@ -95,9 +95,13 @@ impl Case {
         let least = match (found.end, found.length) {
             (End::Repeated { .. }, _) => String::new(),
             (End::Any, _) if found.choices.is_empty() => " in its initial state".to_owned(),
+            (_, Length::Shortest) if violation.disabled.is_some() && found.choices.len() == 1 => {
+                "; every shorter run is allowed".to_owned()
+            }
             (_, Length::Shortest) if violation.disabled.is_some() => {
                 format!("; every run with fewer than {steps} is allowed")
             }
+            (_, Length::Shortest) if found.choices.len() == 1 => "; no shorter run does".to_owned(),
             (_, Length::Shortest) => {
                 format!("; no run with fewer than {steps} does")
             }
@@ -147,7 +151,7 @@ impl Case {
                 let rounds = if self.scope.deployment.configuration.forget.is_empty() {
                     ""
                 } else {
-                    ", apart from forgotten values"
+                    " (apart from the data that `[verify.forget]` drops)"
                 };
                 format!("{repeats} forever{rounds}, and `{conclusion}` {never}{though}.")
             }
@@ -159,7 +163,9 @@ impl Case {
             _ => format!("{} stop for good. ", named(&found.stopped)),
         };
         let what = match claim {
-            Claim::Refinement(_) => format!("This run is not allowed by `{name}`{least}."),
+            Claim::Refinement(_) => {
+                format!("This run is not allowed by the specification `{name}`{least}.")
+            }
             // Most keywords of properties, such as `progress`, do not name a claim by themselves.
             Claim::Property(_) if kind != "invariant" => {
                 format!("This run violates the {kind} property `{name}`{least}.")
@@ -196,8 +202,8 @@ impl Case {
         let End::Repeated { starved: Some(action), .. } = end else { return String::new() };
         let name = &self.reference.hir()[action].name;
         format!(
-            "`{name}` is enabled again and again, but does not stay enabled: only a \
-             `strongly fair action` has to happen then.\n"
+            "The action `{name}` is enabled again and again, but not continuously, so it need not \
+             happen unless it is declared as a `strongly fair action`.\n"
         )
     }
 }

@@ -120,14 +120,14 @@ impl<'a> Explorer<'a> {
         };
         if let Some(found) = &findings.found {
             explorer.counterexample = explorer.choice_indices(&found.choices);
-            let steps = found.choices.len();
+            let steps = evc_base::count_with_noun(found.choices.len() as u64, "step");
             explorer.verdict = match &found.claim {
                 Some((claim, _)) => {
                     let kind = case.reference.kind_in_words(*claim);
                     let name = case.reference.name(*claim);
-                    format!("violated: the {kind} {name}, in a run of {steps} steps")
+                    format!("violated: the {kind} {name}, in a run of {steps}")
                 }
-                None => format!("violated: a step faults in a run of {steps} steps"),
+                None => format!("violated: a run-time error, in a run of {steps}"),
             };
         }
         Ok(explorer)
@@ -266,10 +266,10 @@ impl<'a> Explorer<'a> {
             let waits = match flight.turn {
                 _ if state.awaits_boot(flight.to) => "for the node to boot".to_owned(),
                 DeliveryConstraint::Later(ms) => {
-                    format!("for {ms} ms to pass, which they do when nothing else can happen")
+                    format!("for {ms} ms to pass; time passes when nothing else can happen")
                 }
                 DeliveryConstraint::Link(from) if !choices.iter().any(is_next) => {
-                    format!("for earlier messages of {from}")
+                    format!("for earlier messages from {from}")
                 }
                 DeliveryConstraint::Free
                 | DeliveryConstraint::Again

@@ -1,6 +1,7 @@
 //! Serialises the reports of verifications as JSON. The manual describes the fields.
 
 use evc_deployment::reached::Reached;
+use evc_search::Limit;
 use evc_verify::{Conclusion, Judgement, RunCounts, Stall, Status};
 use serde::Serialize;
 
@@ -154,7 +155,7 @@ impl Case {
             assumptions: Vec::new(),
         });
         let limit = match self.findings.conclusion() {
-            Conclusion::Cut(limit, _) => Some(limit.to_string()),
+            Conclusion::Cut(limit, _) => Some(limit_for_programs(limit)),
             _ => None,
         };
         Search {
@@ -213,6 +214,30 @@ impl Case {
                 .map(|(ty, count)| Sample { r#type: ty.to_string(), values: *count })
                 .collect(),
             assumptions: self.reference.assumed(*claim).iter().map(ToString::to_string).collect(),
+        }
+    }
+}
+
+/// Returns the value of the field `limit`. Programs tell limits apart by these words, so the words
+/// stay as they were released, whatever the text report says.
+fn limit_for_programs(limit: Limit) -> String {
+    match limit {
+        Limit::States(max) => format!("there are more than {max} states"),
+        Limit::Depth(1) => "some states are more than 1 step away".to_owned(),
+        Limit::Depth(max) => format!("some states are more than {max} steps away"),
+        Limit::Memory(max) => format!("the search needs more than {max} bytes of memory"),
+        Limit::Disk(why) => format!("the visited states cannot be written to disk: {why}"),
+        Limit::Time(1) => "the search needs more than a second".to_owned(),
+        Limit::Time(max) => format!("the search needs more than {max} seconds"),
+        Limit::Endless => "liveness properties were only checked on runs that end".to_owned(),
+        Limit::Standstill => "nodes can exchange messages without a delay forever, and runs in \
+                              which a delay ends after that are not explored"
+            .to_owned(),
+        Limit::Vain(steps) => format!("the last {steps} steps found no new state"),
+        Limit::Runs(1) => "one run does not cover all states".to_owned(),
+        Limit::Runs(runs) => format!("{runs} runs do not cover all states"),
+        Limit::Stopped | Limit::Observer | Limit::Misled | Limit::Reduced => {
+            "the search was stopped".to_owned()
         }
     }
 }

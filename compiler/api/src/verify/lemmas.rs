@@ -48,8 +48,8 @@ impl<'a> ProofFile<'a> {
         let Analysis { hir, sources, file, included, .. } = proof;
         let task = Task { hir, sources, file: *file, proof: included.last().copied(), selected };
         let checks = Checks::new(self.files, proof, task, self.deployment).ok_or(
-            "they need a configuration with the parameters of the proof, and a lemma that runs can \
-             check",
+            "either the configuration does not fit the parameters of the proof, or evc can \
+             evaluate none of the lemmas on its runs",
         )?;
         let is_covered = self.deployment.liars.is_empty() || checks.covers_byzantine_nodes();
         is_covered.then_some(checks).ok_or("the proof does not cover Byzantine nodes")

@@ -73,7 +73,7 @@ impl Case {
     /// stall.
     pub(super) fn explain_suspected_stall(&self, Stall { found, steps, .. }: &Stall) -> String {
         let (claim, violation) = found.claim.as_ref().expect("a stall has a claim");
-        let kind = self.reference.kind(*claim);
+        let kind = self.reference.kind_in_words(*claim);
         let name = self.reference.name(*claim);
         let facts = join_with_and(&violation_facts(violation, self.reference.hir()));
         let facts = if facts.is_empty() { facts } else { format!("Here {facts}.\n") };
@@ -85,7 +85,7 @@ impl Case {
         format!(
             "This run may violate the {kind} `{name}`: it seems to stall.\n{facts}{stops}The run \
              goes on for {} without failures, and `{}` does not become true.\nNo state repeats, so \
-             this is only a suspicion; with a greater `--calm`, evc waits longer.\n",
+             this is only a suspicion; to wait for more steps, raise `--calm`.\n",
             count_with_noun(*steps, "step"),
             self.reference.conclusion(*claim)
         )

@@ -148,7 +148,8 @@ fn add_uncovered_runs(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>) {
         | Conclusion::Verified => {}
     }
     if findings.remarks.unshown.is_some() {
-        left_out.add(runs("a run with a fault", "a limit has ended the search for that run"));
+        left_out
+            .add(runs("a run with a run-time error", "a limit has ended the search for that run"));
     }
     if findings.stall.is_some() {
         left_out.add(runs("the rest of a run", "a stall is suspected"));
@@ -163,8 +164,11 @@ fn add_unasked_questions(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>
     let has_expectations = matches!(demand, Demand::Verdicts { .. });
     let shows_only_faults = conclusion == Conclusion::Verified && findings.claims.is_empty();
     if scope.bounds.faults == Faults::Allowed {
-        let omission =
-            Omission::described(OmissionKind::Fault, "all faults", "`--allow-faults` is given");
+        let omission = Omission::described(
+            OmissionKind::Fault,
+            "all run-time errors",
+            "`--allow-faults` is given",
+        );
         left_out.add(omission.accepted_if(!shows_only_faults));
     }
     // A specification without claims may be checked for run-time errors alone. But if it defines
@@ -184,7 +188,7 @@ fn add_unasked_questions(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>
     // With expectations, `vacuous` is a verdict that is either expected or wrong.
     if conclusion == Conclusion::Vacuous && !has_expectations {
         let names = findings.claims.iter().map(|judgement| reference.name(judgement.claim));
-        left_out.add(Omission::named(OmissionKind::Claim, names, "no claim applies to any event"));
+        left_out.add(Omission::named(OmissionKind::Claim, names, "the verdict is `vacuous`"));
     }
 }
 

@@ -24,8 +24,8 @@ pub fn add_goal_claim(hir: &mut Hir, name: &str) -> Result<Claim> {
                 format!("without `--reach`, `evc verify` finds a run that violates `{name}`")
             }
             NoGoal::Other { .. } => {
-                "define what happens, such as `let it = exists e : Event. X observes 1 @ e ;;`, and \
-                 pass its name to `--reach`"
+                "define a proposition, such as `let goal = exists e : Event. X observes 1 @ e ;;`, \
+                 and pass its name to `--reach`"
                     .to_owned()
             }
         };
@@ -62,7 +62,7 @@ pub fn reject_condition_names(hir: &Hir, names: &[String]) -> Result {
     else {
         return Ok(());
     };
-    Err(Error::input(format!("`{name}` is a condition, which claims nothing"))
+    Err(Error::input(format!("`{name}` is a condition, not a claim that evc can check"))
         .help(format!("`--reach {name}` finds a run in which it is true")))
 }
 
@@ -88,6 +88,7 @@ pub fn check(reference: &Reference, goal: Claim, name: &str) -> Result {
 pub fn explain_reached_goal(goal: &str, violation: &Violation, found: &Found, hir: &Hir) -> String {
     let least = match found.length {
         _ if found.choices.is_empty() => " in its initial state".to_owned(),
+        Length::Shortest if found.choices.len() == 1 => "; no shorter run does".to_owned(),
         Length::Shortest => {
             let steps = evc_base::count_with_noun(found.choices.len() as u64, "step");
             format!("; no run with fewer than {steps} does")

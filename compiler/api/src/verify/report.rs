@@ -201,6 +201,6 @@ impl fmt::Display for Abandoned {
         }
         f.write_str(&self.left_out().text(&Style::PLAIN))?;
         let coverage = Coverage { states, unexplored, ..Coverage::default() };
-        writeln!(f, "{}", incomplete_verdict(limit, &coverage, network))
+        writeln!(f, "{}", incomplete_verdict(limit, &[], &coverage, network))
     }
 }

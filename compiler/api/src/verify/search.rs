@@ -86,7 +86,7 @@ pub fn follow(
     show: impl FnMut(&Case) -> Result + Send,
 ) -> Result<Report> {
     if settings.upgrade.is_some() {
-        return Err(Error::environment("a trace does not say when nodes turn to a new version")
+        return Err(Error::environment("a trace does not record when nodes are upgraded")
             .help("leave out `--from` or `--follow`"));
     }
     let mut settings = settings.clone();

@@ -70,7 +70,7 @@ fn toml_omission(path: &Path, text: &str) -> Option<Omission> {
         Role::Unverified => (OmissionKind::Configuration, "a section `[verify]` is missing"),
         Role::Malformed => (OmissionKind::File, "the TOML has a syntax error"),
         Role::Verified | Role::Damaged => {
-            (OmissionKind::Configuration, "the name belongs to another specification")
+            (OmissionKind::Configuration, "the file name matches another specification")
         }
         Role::Other => return None,
     };

@@ -65,7 +65,7 @@ pub(crate) fn collect_node_steps(
         ));
     }
     if has_liars {
-        left_out.add(some_steps("the search for the steps has no Byzantine nodes".to_owned()));
+        left_out.add(some_steps("evc collects the steps without Byzantine nodes".to_owned()));
     }
     let environment = &deployment.environment;
     let is_forgetful = |node: &Loc| {

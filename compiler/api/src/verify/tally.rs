@@ -55,9 +55,10 @@ impl Tally {
                 format!("the shortest run with a violation has {events}: --seed {seed}")
             }
             None if self.is_complete => {
-                "one part has covered all states: its output has the verdict".to_owned()
+                "one part has covered all states: see its output for the verdict".to_owned()
             }
-            None => "incomplete: no part has found a violation, or covered all states".to_owned(),
+            None => "incomplete: no part has found a violation, and none has covered all states"
+                .to_owned(),
         };
         format!("{states} in total; several parts may have counted the same state\n{verdict}\n")
     }

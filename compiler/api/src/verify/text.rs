@@ -79,10 +79,12 @@ impl Case {
                 Status::Violated => palette.bad,
                 _ => palette.unsure,
             };
-            let mut words = describe_status(status);
-            if matches!(status, Status::Held(_)) {
-                words.push_str(locality_suffix(&self.reference, *claim));
-            }
+            let mut words = if let Status::Held(samples) = status {
+                let locality = locality_suffix(&self.reference, *claim);
+                format!("{}{locality}{}", verdict_name(status), describe_tried_values(samples))
+            } else {
+                describe_status(status)
+            };
             if matches!(status, Status::Held(_) | Status::Vacuous(_) | Status::Covered) {
                 words.push_str(&assumptions_suffix(&self.reference, *claim));
             }
@@ -113,7 +115,8 @@ impl Case {
             }
         } else if let Some(fault) = &findings.remarks.unshown {
             text.push_str(&format!(
-                "some run has a fault ({fault}), but the search for that run reached a limit\n"
+                "some run has a run-time error ({fault}), but evc reached a limit before it found \
+                 that run\n"
             ));
         }
         text.extend(findings.stall.iter().map(|stall| self.render_stall(stall, style)));
@@ -148,12 +151,12 @@ impl Case {
         );
         if let Some(alone) = findings.remarks.alone {
             let steps = count_with_noun(alone, "step");
-            text.push_str(&format!("; analysing each node alone took {steps}"));
+            text.push_str(&format!("; a preliminary analysis of each node alone took {steps}"));
         }
         let is_verified = findings.conclusion() == Conclusion::Verified;
         if is_verified && findings.states_needed > *states {
             text.push_str(&format!(
-                "; `--max-states {}` suffices for all searches",
+                "; `--max-states {}` suffices for this search and all auxiliary ones",
                 findings.states_needed
             ));
         }
@@ -179,8 +182,8 @@ impl Case {
         }
         if findings.remarks.is_saturated {
             text.push_str(
-                "saturation: a state is skipped if another is the same but has more messages in \
-                 flight\n",
+                "saturation: the search skips a state if another state differs only by having more \
+                 messages in flight\n",
             );
         }
         let bounds = &self.scope.bounds;
@@ -219,7 +222,8 @@ impl Case {
     /// checked.
     fn note_on_missing_claims(&self) -> String {
         if !self.reference.claims().is_empty() {
-            return "no property was checked: the search was only for faults\n".to_owned();
+            return "no property was checked: the search looked only for run-time errors\n"
+                .to_owned();
         }
         let unclaimed = self.reference.unclaimed();
         let mut text = "no property was checked: the specification has none\n".to_owned();
@@ -273,6 +277,10 @@ impl Case {
             1 => "; 1 other claim was left out".to_owned(),
             count => format!("; {count} other claims were left out"),
         };
+        // The verdict `vacuous` already begins with these clauses.
+        if self.findings.conclusion() == Conclusion::Vacuous {
+            return format!("{verdict}{others}\n");
+        }
         format!("{verdict}{others}{}\n", vacuity::vacuous_claim_clauses(std::slice::from_ref(self)))
     }
 
@@ -282,9 +290,15 @@ impl Case {
         let findings = &self.findings;
         let environment = describe_environment(self.scope.bounds.network);
         let provisos = self.scope_clauses();
-        let incomplete_because = |why: &str| {
-            let searched = describe_searched_environment(self.scope.bounds.network);
-            format!("incomplete: {why}. The search visited every state, {searched}{provisos}")
+        let searched = describe_searched_environment(self.scope.bounds.network);
+        let visited = format!("visited every state, {searched}");
+        let proved = self
+            .is_for_any_network()
+            .then(|| describe_proved_environment(self.scope.bounds.network));
+        // A verdict that confirms nothing gets its coverage as a second sentence.
+        let extent = match &proved {
+            Some(proved) => format!("This result holds {proved}"),
+            None => format!("The search {visited}"),
         };
         let verdict = match findings.conclusion() {
             Conclusion::Miscompiled => {
@@ -306,8 +320,9 @@ impl Case {
                 let hints =
                     [(!has_visited_all).then_some(MIXED_HINT), disk_helps.then_some(DISK_HINT)];
                 let hints: String = hints.into_iter().flatten().collect();
-                let line = incomplete_verdict(limit, &coverage, self.scope.bounds.network);
-                return hints + &line + &self.clause_on_bound() + &self.clause_on_limit();
+                let claims = self.claims_at_limit();
+                let line = incomplete_verdict(limit, &claims, &coverage, self.scope.bounds.network);
+                return hints + &line + &self.clause_on_bound();
             }
             // The search ended early because it found that `[verify.forget]` forgets too much.
             Conclusion::Undecided
@@ -316,25 +331,39 @@ impl Case {
                 return "incomplete: no property was evaluated".to_owned();
             }
             Conclusion::Undecided => {
-                return incomplete_because("some properties were not evaluated");
+                let why = "some properties were not evaluated";
+                return format!("incomplete: {why}. The search {visited}{provisos}");
             }
-            Conclusion::MoreLies(gap) => return incomplete_because(&gap.to_string()),
-            Conclusion::Vacuous => "vacuous: no property applies to any event,",
-            Conclusion::Verified if !findings.claims.is_empty() => "verified:",
-            Conclusion::Verified => match self.scope.bounds.faults {
-                Faults::Violations => "no properties: no run-time error occurs,",
-                Faults::Allowed => "no properties: nothing was checked,",
+            Conclusion::MoreLies(gap) => {
+                return format!(
+                    "incomplete: {gap}. Apart from that, the search {visited}{provisos}"
+                );
+            }
+            Conclusion::Vacuous => {
+                let reasons = vacuity::vacuous_claim_clauses(std::slice::from_ref(self));
+                format!("vacuous: no property applies to any event{reasons}. {extent}")
+            }
+            Conclusion::Verified if !findings.claims.is_empty() => {
+                let covered = proved.unwrap_or_else(|| format!("in every state, {environment}"));
+                format!("verified: {covered}")
+            }
+            Conclusion::Verified => match (self.scope.bounds.faults, proved) {
+                (Faults::Violations, Some(proved)) => {
+                    format!("no properties: no run-time error occurs, {proved}")
+                }
+                (Faults::Violations, None) => {
+                    format!("no properties: no run-time error occurs in any state, {environment}")
+                }
+                (Faults::Allowed, _) => format!("no properties: nothing was checked. {extent}"),
             },
         };
-        let covered = if self.is_for_any_network() {
-            describe_proved_environment(self.scope.bounds.network)
-        } else {
-            format!("in every state, {environment}")
-        };
         let is_sampled = findings.claims.iter().any(|judgement| judgement.status.is_sampled());
-        let samples =
-            if is_sampled { "; quantifiers range only over values that occur in runs" } else { "" };
-        format!("{verdict} {covered}{provisos}{samples}")
+        let samples = if is_sampled {
+            "; quantified variables were tried only with values that occur in runs"
+        } else {
+            ""
+        };
+        format!("{verdict}{provisos}{samples}")
     }
 
     /// Returns the names of the claims that were being searched when the first limit was reached.
@@ -352,17 +381,6 @@ impl Case {
         names
     }
 
-    /// Returns the suffix of the last line that names the claims being searched when the limit was
-    /// reached. It is empty if there are none.
-    fn clause_on_limit(&self) -> String {
-        let names: Vec<_> = self.claims_at_limit().iter().map(|name| format!("`{name}`")).collect();
-        if names.is_empty() {
-            String::new()
-        } else {
-            format!("; this happened while checking {}", join_with_and(&names))
-        }
-    }
-
     /// Returns the clauses that restrict a verdict on all runs apart from the network, such as an
     /// upgrade, a bound or limited client requests.
     fn scope_clauses(&self) -> String {
@@ -373,11 +391,9 @@ impl Case {
         let lying = self.findings.lying.as_ref();
         let said = |is_so: bool, words| if is_so { words } else { "" };
         [
-            said(lying.is_some(), "; Byzantine messages use only values that occur"),
-            said(
-                lying.is_some_and(|it| !it.uses_other_places()),
-                " in the same field of other messages",
-            ),
+            said(lying.is_some(), "; Byzantine messages were tried only with values that occur in"),
+            said(lying.is_some_and(|it| !it.uses_other_places()), " the same field of"),
+            said(lying.is_some(), " other messages"),
             said(upgrade.is_some(), "; nodes may upgrade from the old version at any time"),
             said(has_few_requests, "; clients send only the requests that `[[clients]]` allows"),
             &self.clause_on_bound(),
@@ -398,9 +414,10 @@ impl Case {
             return String::new();
         }
         let mut text =
-            "; this assumes that what `[verify.forget]` forgets makes no difference".to_owned();
+            "; evc assumes that the data dropped by `[verify.forget]` does not affect behaviour"
+                .to_owned();
         text.extend(
-            self.findings.tested_round.map(|round| format!(", as tested up to round {round}")),
+            self.findings.tested_round.map(|round| format!(" (tested up to round {round})")),
         );
         text
     }
@@ -416,16 +433,12 @@ impl Case {
         )
     }
 
-    /// Returns the clause that says under which conditions the liveness properties hold. It is
-    /// empty if there was no liveness search.
+    /// Returns the clause that says under which conditions the liveness properties hold, or were
+    /// checked if the verdict is not `verified`. It is empty if there was no liveness search.
     fn clause_on_liveness(&self) -> String {
         if self.findings.liveness_coverage.is_none() {
             return String::new();
         }
-        let kept = match self.scope.bounds.keeping {
-            Keeping::Always => "liveness properties hold",
-            Keeping::Possible => "liveness properties can still be fulfilled from every state",
-        };
         let mut conditions = self.liveness_failure_limits();
         let hir = self.reference.hir();
         let may_starve = |enable: &Enable| {
@@ -435,10 +448,21 @@ impl Case {
         if hir.enables.iter().any(may_starve) {
             conditions.push("no timer or deadline starves a message or a fair action".to_owned());
         }
+        let is_verified = self.findings.conclusion() == Conclusion::Verified;
+        let (words, link) = match self.scope.bounds.keeping {
+            Keeping::Always if is_verified => ("liveness properties hold", " if"),
+            Keeping::Always if conditions.is_empty() => return String::new(),
+            Keeping::Always => ("liveness is checked", " assuming that"),
+            Keeping::Possible => (
+                "for liveness, evc checks only that each property can be fulfilled from every \
+                 state",
+                ", assuming that",
+            ),
+        };
         if conditions.is_empty() {
-            format!("; {kept}")
+            format!("; {words}")
         } else {
-            format!("; {kept} if {}", join_with_and(&conditions))
+            format!("; {words}{link} {}", join_with_and(&conditions))
         }
     }
 

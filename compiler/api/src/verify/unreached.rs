@@ -68,7 +68,7 @@ impl Case {
         let parts: Vec<String> =
             kinds.map(|(kind, names)| list_names_of_kind(kind, names)).collect();
         let extent = if certain { "never happens" } else { "not seen in this search" };
-        let but = if may_fault { ", except in steps that fault" } else { "" };
+        let but = if may_fault { ", except perhaps in steps with a run-time error" } else { "" };
         format!("{extent}{but}: {}\n", parts.join("; "))
     }
 }

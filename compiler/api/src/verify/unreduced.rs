@@ -3,13 +3,14 @@
 use evc_base::join_with_and;
 use evc_verify::{Findings, ReductionKind};
 
-/// Returns a line `not reduced by …: REASON` for each reason why reductions could not be used.
+/// Returns a line `reductions not used: …, because REASON` for each reason why reductions could not
+/// be used.
 pub(super) fn unused_reduction_lines(findings: &Findings) -> String {
     let line = |group: &[(&ReductionKind, &&str)]| {
         let names =
             Vec::from_iter(group.iter().map(|(kind, _)| describe_reduction(**kind).to_owned()));
         let (_, reason) = group.first()?;
-        Some(format!("not reduced by {}: {reason}\n", join_with_and(&names)))
+        Some(format!("reductions not used: {}, because {reason}\n", join_with_and(&names)))
     };
     let all = Vec::from_iter(&findings.obstacles);
     all.chunk_by(|(_, one), (_, other)| one == other).filter_map(line).collect()

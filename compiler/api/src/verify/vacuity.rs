@@ -53,16 +53,15 @@ fn likely_vacuity_reason(case: &Case, Judgement { claim, status, .. }: &Judgemen
     match (status, output, claim) {
         (Status::Unsupposed(reason), ..) => format!("because {reason}"),
         (_, Some(output), _) => format!(
-            "probably because `{}` is an output, and no event of a node comes after one",
+            "probably because `{}` is an output, and an output is never `before` an event of \
+             a node",
             message_name(hir, output)
         ),
         _ if !missing.is_empty() => {
             let verb = if missing.len() == 1 { "happens" } else { "happen" };
             format!("probably because {} never {verb}", join_with_and(&missing))
         }
-        (.., Claim::Property(_)) => {
-            "because no run produces the values that would be checked".to_owned()
-        }
+        (.., Claim::Property(_)) => "because no run produces a value to check".to_owned(),
         (.., Claim::Refinement(_)) => {
             "because no run has a step that the refinement applies to".to_owned()
         }

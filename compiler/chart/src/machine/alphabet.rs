@@ -167,7 +167,7 @@ fn is_allowed(
     let holds = holds.call(body.clone()).map_err(|fault| {
         let message = format!("`{header} {}`: {fault}", evc_runtime::text::Written::untyped(body));
         evc_deployment::DeploymentError::Condition(format!(
-            "`[verify.only]` faults for the message {message}"
+            "`[verify.only]` has a run-time error on the message {message}"
         ))
     })?;
     Ok(holds == Value::Bool(true))

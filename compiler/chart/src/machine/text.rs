@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use evc_base::join_with_and;
 use evc_deployment::columns::wrap_lines;
 use evc_runtime::Value;
 use evc_runtime::text::Written;
@@ -101,7 +102,7 @@ pub fn write_state_description(machine: &StateMachine, state: usize, out: &mut S
     }
     let waits = describe_awaited_messages(machine, state);
     if !waits.is_empty() {
-        write_wrapped(out, "  ", "    ", &format!("waits for {}", waits.join("; ")));
+        write_wrapped(out, "  ", "    ", &format!("waits for {}", waits.join("; or for ")));
     }
     out.push('\n');
     let width = machine.transitions(state).map(|step| step.letter.label.chars().count()).max();
@@ -130,8 +131,8 @@ pub fn describe_variables(state: &[Variable]) -> Vec<String> {
     lines.map(|(head, line)| format!("{head}{line}")).collect()
 }
 
-/// Describes what `state` waits for, as in `2 × vote to send commit`. For each message, it counts
-/// the copies that make the process send something or finish, if no other message arrives.
+/// Describes what `state` waits for, as in `2 × vote, then sends commit`. For each message, it
+/// counts the copies that make the process send something or finish, if no other message arrives.
 pub fn describe_awaited_messages(machine: &StateMachine, state: usize) -> Vec<String> {
     let mut found = Vec::new();
     for letter in &machine.letters {
@@ -154,12 +155,12 @@ pub fn describe_awaited_messages(machine: &StateMachine, state: usize) -> Vec<St
                     }
                 }
                 if !sent.is_empty() {
-                    effects.push(format!("send {}", sent.join(", ")));
+                    effects.push(format!("sends {}", sent.join(", ")));
                 }
                 if ends {
-                    effects.push("finish".to_owned());
+                    effects.push("finishes".to_owned());
                 }
-                found.push(format!("{needed} × {} to {}", letter.label, effects.join(" and ")));
+                found.push(format!("{needed} × {}, then {}", letter.label, effects.join(" and ")));
                 break;
             }
             at = next;
@@ -176,8 +177,8 @@ fn write_transition(
 ) {
     let label = &transition.letter.label;
     let next = match transition.next {
-        Some(next) => machine.names.get(next).map_or("", String::as_str),
-        None => "a state beyond the bound",
+        Some(next) => format!("state {}", machine.names.get(next).map_or("", String::as_str)),
+        None => "a state beyond the bound".to_owned(),
     };
     let because = because_clause(transition.reasons);
     let margin = " ".repeat(width + 4);
@@ -187,22 +188,16 @@ fn write_transition(
     }
 }
 
-/// Returns a clause `, because …` that lists the `reasons` that hold, or else negates the first
-/// one. It is empty if there are no reasons.
+/// Returns a clause `, because …` that lists the `reasons` that hold, or else says that the first
+/// one is false. It is empty if there are no reasons.
 pub fn because_clause(reasons: &[Reason]) -> String {
-    let held = reasons.iter().filter(|reason| reason.holds).map(|reason| reason.condition.as_str());
-    let held: Vec<&str> = held.collect();
+    let held = reasons.iter().filter(|reason| reason.holds);
+    let held: Vec<String> = held.map(|reason| format!("`{}`", reason.condition)).collect();
     match (held.as_slice(), reasons.first()) {
         ([], None) => String::new(),
-        ([], Some(Reason { condition, .. })) => {
-            let is_compound = condition.contains('&') || condition.contains(" or ");
-            if is_compound {
-                format!(", because not ({condition})")
-            } else {
-                format!(", because not {condition}")
-            }
-        }
-        (held, _) => format!(", because {}", held.join(", ")),
+        ([], Some(Reason { condition, .. })) => format!(", because `{condition}` is false"),
+        ([one], _) => format!(", because {one} is true"),
+        (held, _) => format!(", because {} are true", join_with_and(held)),
     }
 }
 

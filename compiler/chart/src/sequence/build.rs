@@ -239,7 +239,10 @@ impl Builder {
             let point = Point { lane, row: self.rows.len(), event: record.event };
             self.points.insert(record.event, point);
         }
-        let offers = record.offer_fault.as_ref().map(|fault| format!("{fault}, in its actions"));
+        let offers = record
+            .offer_fault
+            .as_ref()
+            .map(|fault| format!("{fault}, while computing the enabled actions"));
         let fault = record.fault.as_ref().map(ToString::to_string).or(offers);
         let end = End::Event {
             number: record.event,

@@ -503,7 +503,7 @@ fn a_step_that_a_process_takes_by_itself_is_a_mark() {
 
                n1              n2
         0       ◆ vote (1, 17)  │
-                ! vote.evml:3:7: integer overflow, in its actions
+                ! vote.evml:3:7: integer overflow, while computing the enabled actions
         1       ├─── ask 4 ────>│
         2       │               ◆ tick
                n1              n2
@@ -515,10 +515,11 @@ fn a_step_that_a_process_takes_by_itself_is_a_mark() {
                n1       n2
                 vote (1, 17)
         0       ◆        │
-          ! vote.evml:3:7:
-            integer      │
-            overflow, in its
-            actions      │
+           ! vote.evml:3:7:
+             integer     │
+             overflow, while
+             computing the
+             enabled actions
                 │ ask 4  │
         1       ├───────>│
                 │       tick

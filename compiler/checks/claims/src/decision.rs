@@ -13,7 +13,8 @@ use crate::refused::Refused;
 use crate::term::Constant;
 
 /// The fix that is suggested for a claim that one value fits all events.
-const COMPARE_TWO: &str = "instead of a final value, compare the values at any two events";
+const COMPARE_TWO: &str =
+    "to say that all events have the same value, compare the values at any two events";
 
 /// A truth value, if it is known.
 #[derive(Clone, Debug, PartialEq, Eq)]

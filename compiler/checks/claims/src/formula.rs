@@ -578,7 +578,7 @@ impl Formulas {
     /// values of `ty`.
     pub(crate) fn unbounded_variable_error(&self, ty: TyId, span: Span) -> Refused {
         let ty = self.reference.hir().types.show(ty);
-        let reason = format!("it depends on all values of the type `{ty}`: {BOUND_IT}");
+        let reason = format!("the search cannot try all values of the type `{ty}`: {BOUND_IT}");
         Refused::at(&self.reference, span, reason)
     }
 

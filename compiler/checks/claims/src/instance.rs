@@ -173,7 +173,8 @@ impl Arguments {
         }
         // A value that occurs as a whole may still violate the claim.
         let excess = Refused::new(format!(
-            "the parts of its arguments have more than {most} combinations to check: {BOUND_IT}"
+            "the search tries at most {most} combinations of values for class arguments, but the \
+             claim needs more: {BOUND_IT}"
         ));
         match self.candidates_from_choices(reference, universe, BTreeMap::new()) {
             Ok(candidates) => Ok(Candidates { excess: Some(excess), ..candidates }),
@@ -247,7 +248,10 @@ impl Arguments {
             };
             let refused = || {
                 let shown = hir.types.show(ty);
-                let reason = format!("it quantifies over all values of the type `{shown}`");
+                let reason = format!(
+                    "it quantifies over the type `{shown}`, and evc cannot try all values of that \
+                     type"
+                );
                 Refused::at(reference, span, reason)
             };
             candidates.values.push(values.and_then(exported).ok_or_else(refused)?);

@@ -150,7 +150,7 @@ impl Linearizable {
             Some(Err(Stop::Object(reason))) => return Err(Refused::new(reason)),
             Some(Err(Stop::TooMany)) => {
                 return Err(Refused::new(
-                    "too many calls are open at the same time: check it with fewer requests",
+                    "the search cannot track so many concurrent calls: use fewer requests",
                 ));
             }
         }

@@ -32,8 +32,9 @@ const DEPTH_MAX: u32 = 500;
 const PARTS_MAX: u32 = 200_000;
 
 /// The error message for observing a class whose arguments are variables.
-pub(crate) const ARGUMENTS: &str = "it observes a class whose arguments are variables: bind \
-                                    these variables with `forall` at the start of the claim";
+pub(crate) const ARGUMENTS: &str = "the search cannot observe a class whose arguments are \
+                                    variables: bind these variables with `forall` at the start of \
+                                    the claim";
 
 pub(crate) type Built<T = Formula> = Result<T, Refused>;
 
@@ -233,7 +234,8 @@ impl<'a> Translation<'a> {
                 for arg in &args {
                     self.note_arguments(&apply_scope(arg, scope));
                 }
-                let reason = "`linearizable` is a part of it: make that a claim of its own";
+                let reason = "the search cannot check `linearizable` inside a larger claim: make \
+                              it a claim of its own";
                 return self.reject(expr.span, reason);
             }
             _ => {}
@@ -243,8 +245,8 @@ impl<'a> Translation<'a> {
         }
         let expr = apply_scope(expr, scope);
         if depends_on_events(self.hir, &expr) {
-            let reason = "a proposition about events is built with recursion or a fold: write it \
-                          with `forall` and `exists`";
+            let reason = "the search cannot check a proposition about events that uses recursion \
+                          or a fold: write it with `forall` and `exists`";
             return self.reject(expr.span, reason);
         }
         self.translate_condition(&expr, truth)
@@ -295,7 +297,10 @@ impl NormalForm for Translation<'_> {
     fn translate_proposition(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
         self.parts += 1;
         if self.depth == DEPTH_MAX || self.parts > PARTS_MAX {
-            return self.reject(expr.span, "it is too large when its definitions are written out");
+            return self.reject(
+                expr.span,
+                "the claim is too large for the search once its definitions are expanded",
+            );
         }
         let outer = self.place.replace(self.user_span(expr.span));
         self.depth += 1;

@@ -15,7 +15,8 @@ use crate::step::{Event, EventKind};
 use crate::term::{Constant, Table, Term};
 
 /// The error message for a claim that depends on the order of a delayed output.
-pub(crate) const DELAYED: &str = "it depends on the order of outputs, and one of them is delayed";
+pub(crate) const DELAYED: &str =
+    "it depends on the order of outputs, which evc does not know if one is sent with a delay";
 
 /// The events of a step that affect a claim, in order.
 #[derive(Clone, Copy)]

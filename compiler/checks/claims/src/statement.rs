@@ -73,7 +73,7 @@ impl Translation<'_> {
             }
             Claim::Definition(id) => (&hir[id].body, &[][..]),
             Claim::Refinement(_) => {
-                return Err(Refused::new("it compares whole runs with another specification"));
+                return Err(Refused::new("this kind of check does not support refinements"));
             }
         };
         let constraints =
@@ -117,9 +117,12 @@ impl Translation<'_> {
         let Some(hypotheses) = property.hypotheses() else {
             return Err(Refused::new(match property.kind {
                 PropertyKind::Convergence | PropertyKind::MapConvergence => {
-                    "it is about the end of a run"
+                    "this kind of check does not support convergence properties"
                 }
-                _ => "it is about the states of several nodes: use `evc verify`",
+                _ => {
+                    "this kind of check does not support claims about the states of several nodes: \
+                     use `evc verify`"
+                }
             }));
         };
         let (params, single) = implicit_assumptions(self.hir, property);

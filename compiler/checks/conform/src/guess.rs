@@ -56,58 +56,60 @@ impl Reading {
                 "objects",
                 format!("the keys of the object after `{key}=` stay nested under `${key}`"),
                 "merged",
-                "reads them as top-level keys",
+                "read them as top-level keys",
             ),
             Self::Merged(key) => (
                 "objects",
                 format!("the keys of the object after `{key}=` count as top-level keys"),
                 "nested",
-                "keeps them inside the object",
+                "keep them inside the object",
             ),
             Self::Namesake { member, path } => (
                 "objects",
-                format!("`${member}` is unrelated to `${path}`, which all lines of this kind lack"),
+                format!(
+                    "lines of this kind have no `${path}`, and `${member}` is an unrelated value"
+                ),
                 "nested",
-                "confirms this for all lines",
+                "confirm this for all lines",
             ),
             Self::OneEvent => (
                 "objects",
                 "the JSON objects of this line together describe one event".to_owned(),
                 "merged",
-                "reads each as a separate event",
+                "read each as a separate event",
             ),
             Self::SeveralEvents => (
                 "objects",
                 "each object of this line is an event".to_owned(),
                 "nested",
-                "reads them as one event",
+                "read them as one event",
             ),
             Self::VectorClock => (
                 "clock",
-                "the time is a vector clock".to_owned(),
+                "the timestamp is a vector clock".to_owned(),
                 "seconds",
-                "reads it as seconds and nanoseconds",
+                "read it as seconds and nanoseconds",
             ),
             Self::Seconds => (
                 "clock",
                 "the numbers of the timestamp are seconds and a fraction of a second".to_owned(),
                 "vector",
-                "reads them as a vector clock",
+                "read them as a vector clock",
             ),
             Self::Sorted { node, after } => (
                 "order",
                 format!(
-                    "the timestamps of {node} go backwards after line {after}, so evc sorts its \
-                     lines by time"
+                    "the timestamps of {node} go backwards after line {after}, so evc sorts that \
+                     node's lines by time"
                 ),
                 "file",
-                "keeps the file order",
+                "keep the file order",
             ),
         };
         Guess {
             origin,
             key,
-            text: format!("{taken}; `{key} = \"{other}\"` in the mapping {effect}"),
+            text: format!("{taken}; to {effect}, write `{key} = \"{other}\"` in the mapping"),
         }
     }
 }

@@ -24,9 +24,12 @@ pub fn message_kind_for_verb(
     let kind = model.kind(name).map_err(|hint| (format!("there is no message `{name}`"), hint))?;
     match (verb, model.declaration(kind).direction) {
         ("does", Direction::Action) => Ok(kind),
-        ("does", _) => Err((format!("`{name}` is not an action"), "write `receives`".to_owned())),
+        ("does", _) => Err((
+            format!("`{name}` is not an action"),
+            "write `receives` instead of `does`".to_owned(),
+        )),
         (_, Direction::Action) => {
-            Err((format!("`{name}` is an action"), "write `does`".to_owned()))
+            Err((format!("`{name}` is an action"), format!("write `does` instead of `{verb}`")))
         }
         _ => Ok(kind),
     }
@@ -113,7 +116,7 @@ fn check_spelling(
     };
     let is_similar = |name: &str| closest_name(name, [member].into_iter()).is_some();
     match members.iter().find(|(name, value)| is_similar(name) && is_valid(value)) {
-        Some((name, _)) => Err(format!("unknown member `{name}`: did you mean `{member}`?")),
+        Some((name, _)) => Err(format!("unknown key `{name}`: did you mean `{member}`?")),
         None => Ok(()),
     }
 }

@@ -241,16 +241,17 @@ impl Object {
             }
             Doubt::Around => format!(
                 "this line has different values for `{key}` inside and outside an object; in the \
-                 mapping, `objects = \"merged\"` takes the inner one, `\"nested\"` the outer one"
+                 mapping, write `objects = \"merged\"` to use the inner value, or `\"nested\"` \
+                 to use the outer one"
             ),
             Doubt::Inside => format!(
                 "this line has `{key}` only within a value that is not JSON; in the mapping, \
-                 capture it with a group in `pattern`, or write `objects = \"nested\"` if it is \
-                 unrelated"
+                 either read that `{key}` with a group in `pattern`, or ignore it as unrelated \
+                 with `objects = \"nested\"`"
             ),
-            Doubt::Cut => format!("this line ends within the value of `{key}`"),
+            Doubt::Cut => format!("this line ends in the middle of the value of `{key}`"),
             Doubt::Omitted => format!(
-                "`{key}` is null, which `journalctl` writes for a long value; export the log \
+                "`{key}` is null, which is how `journalctl` omits a long value; export the log \
                  with `journalctl --all`"
             ),
         })
@@ -274,16 +275,16 @@ impl Object {
             Some(_) => false,
             None if self.is_cut => {
                 return Err(format!(
-                    "this line ends within a string or braces, so evc cannot read `{path}`"
+                    "this line has an unclosed string or brace, so evc cannot read `{path}`"
                 ));
             }
             None => text::has_key(&self.unread, key),
         };
         if is_unread {
             return Err(format!(
-                "this line has `{path}` in text that evc does not parse; in the mapping, capture \
-                 it with a group in `pattern`, or list the state that needs it under \
-                 `[uncompared]`"
+                "this line has `{path}` in text that evc does not parse; in the mapping, either \
+                 read `{path}` with a group in `pattern`, or list the state variable that uses \
+                 it under `[uncompared]`"
             ));
         }
         Ok(())

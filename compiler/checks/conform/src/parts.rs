@@ -361,7 +361,7 @@ fn parse_json_prefix(text: &str) -> serde_json::Result<(Object, usize)> {
 fn describe_json_error(error: &serde_json::Error, start: usize, breaks: usize) -> Unreadable {
     match breaks + error.line() {
         _ if error.is_eof() => Unreadable::Cut,
-        1 => format!("this line is not JSON at column {}", start + error.column()).into(),
+        1 => format!("this line has invalid JSON at column {}", start + error.column()).into(),
         line => format!("the object that begins here has invalid JSON in its line {line}").into(),
     }
 }

@@ -194,8 +194,10 @@ impl<'m> LogSample<'m> {
         text += &format!("name = \"${name}\"\n");
         text += &match &node {
             Some((path, prefix)) => format!("node = \"{prefix}${path}\"\n"),
-            None => "# No member names a node: name each file after its node, or set `node`.\n"
-                .to_owned(),
+            None => {
+                "# No key of the log names a node: name each file after its node, or set `node`.\n"
+                    .to_owned()
+            }
         };
         text.extend(time.map(|path| format!("time = \"${path}\"\n")));
 

@@ -177,8 +177,8 @@ impl<'m> Reader<'m> {
             });
         };
         let reason = format!(
-            "no line has the key `{path}`, but the object after `{key}=` has it: write \
-             `${key}.{path}` in the mapping, or `objects = \"merged\"`"
+            "no line has `{path}` at the top level, but the object after `{key}=` has this key; \
+             in the mapping, write `${key}.{path}` or `objects = \"merged\"`"
         );
         Err(LogError { origin: *origin, reason })
     }
@@ -240,7 +240,7 @@ impl<'m> Reader<'m> {
     /// If it ends within a record.
     pub fn finish(&mut self, file: usize) -> Result<(), Unread> {
         let FileEnd { lines, ignored } = self.end(file, "")?;
-        let reason = || Unreadable::from("the file ends within a record".to_owned());
+        let reason = || Unreadable::from("the file ends in the middle of a log record".to_owned());
         lines
             .first()
             .map(|line| reason().at_line(line.origin.number))
@@ -304,7 +304,7 @@ impl<'m> Reader<'m> {
         if text::has_json_field(if has_objects { &rest } else { &record.text })
             && !(record.is_guessed && has_objects)
         {
-            return Err(wrong("this line has a JSON member outside any complete object".into()));
+            return Err(wrong("this line has a JSON key outside any complete object".into()));
         }
         self.file_summary_mut(file, record.number, &record.text).is_understood |= is_known;
         if !is_known && text::is_binary(&record.text) {
@@ -433,7 +433,7 @@ impl<'m> Reader<'m> {
     fn check_skipped(&self, text: &str) -> Result<(), String> {
         match self.names.iter().find(|name| text::has_value(text, name)) {
             Some(name) => Err(format!(
-                "this line seems to log `{name}`, but not in a member that evc reads; reformat \
+                "this line seems to log `{name}`, but not under a key that evc reads; reformat \
                  the line, or remove it from the log"
             )),
             None => Ok(()),
@@ -445,9 +445,9 @@ impl<'m> Reader<'m> {
     fn check_unmatched(&self, text: &str) -> Result<(), String> {
         let is_plain = !self.mapping.format.patterns.is_empty();
         match self.names.iter().find(|name| is_plain && text::has_word(text, name)) {
-            Some(name) => {
-                Err(format!("this line has `{name}`, but no `pattern` of the mapping matches it"))
-            }
+            Some(name) => Err(format!(
+                "this line mentions `{name}`, but no `pattern` of the mapping matches it"
+            )),
             None => Ok(()),
         }
     }

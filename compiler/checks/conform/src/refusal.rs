@@ -166,7 +166,7 @@ impl Refusal {
             })
             .collect();
         if changed.is_empty() {
-            lines.push(format!("{node} is in its initial state"))
+            lines.push(format!("before the mismatch, {node} is in its initial state"))
         } else {
             lines.push(format!("the state of {node} since {since}:"))
         }
@@ -221,12 +221,12 @@ fn compare_with_specification(
     let otherwise = match &line.statement {
         Statement::Does(_) | Statement::Sends(_) if state.after.machine.is_none() => {
             help = Some(format!(
-                "check where `main` places processes, and the parameters that name {node}"
+                "check on which nodes `main` places processes, and which parameters name {node}"
             ));
             Some(format!("no process runs at {node}"))
         }
         _ if let Some(fault) = candidates.iter().find_map(Entry::fault) => {
-            Some(format!("this event faults: {fault}"))
+            Some(format!("this event has a run-time error: {fault}"))
         }
         _ if line.is_strict && !state.unlogged.is_empty() => {
             alternatives.extend(state.unlogged.iter().map(sends));
@@ -248,8 +248,7 @@ fn compare_with_specification(
             help = send_hint(run, node, wanted, place);
             alternatives.extend(all.iter().map(sends));
             Some(format!(
-                "{node} sends nothing more at this event, and none of its actions sends this \
-                 message"
+                "{node} has nothing left to send, and none of its actions sends this message"
             ))
         }
         Statement::Receives(wanted) => {
@@ -279,7 +278,7 @@ fn compare_with_specification(
                 message: MessagePattern::exactly(action, None),
                 preposition: "at",
             }));
-            Some(format!("{node} offers no action"))
+            Some(format!("{node} has no enabled action"))
         }
         Statement::Nothing | Statement::Restarts(_) | Statement::SendsNoMore => None,
     };
@@ -340,7 +339,7 @@ fn compare_states(model: &Model, line: &Line, candidate: &Entry) -> Comparison {
             let earlier = match (before == after, &candidate.event) {
                 (true, _) => String::new(),
                 (false, Some(_)) => format!(" (it was {before} before this event)"),
-                (false, None) => format!(" (it was {before} before its latest event)"),
+                (false, None) => format!(" (it was {before} before the latest event)"),
             };
             comparison.possible.push(format!("{node} has {name}{path} = {after}{earlier}"));
         }
@@ -377,8 +376,8 @@ fn send_hint(
         .any(|(entry, next)| next.event.is_some() && entry.state.unlogged.iter().any(is_wanted));
     let rule = if run.model.late.contains(&wanted.kind) {
         format!(
-            "each send may be logged only once and not after a restart, and evc remembers at most \
-             {WAITING_MAX} unlogged sends"
+            "a line cannot match a send that is already logged, or precedes a restart, or is \
+             older than the last {WAITING_MAX} unlogged sends"
         )
     } else if is_overtaken {
         let name = &run.model.declaration(wanted.kind).name;
@@ -403,7 +402,8 @@ fn receipt_hint(
     let declared = run.model.declaration(wanted.kind);
     if declared.direction == Direction::Input && wanted.body.exact_value().is_none() {
         return Some(format!(
-            "the line gives only a part of the input `{}`: give all of it, or list its values under `[[clients]]`",
+            "the line gives only a part of the input `{}`: log the whole value, or list the \
+             possible values under `[[clients]]`",
             declared.name
         ));
     }

@@ -12,7 +12,7 @@ use regex::Regex;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unreadable {
     /// The line is truncated, for example because the program was killed while writing it.
-    #[error("this line ends within its JSON object")]
+    #[error("this line ends in the middle of its JSON object")]
     Cut,
     /// The line is malformed, or the mapping cannot be applied to it. Holds the reason.
     #[error("{0}")]

@@ -311,7 +311,10 @@ impl<'h> Evaluator<'h> {
             ExprKind::Observes(class, value, event) => {
                 self.observation_formula(class, value, event, env).map(Value::from)
             }
-            ExprKind::LetRec(..) => self.reject("move this recursive function to the top level"),
+            ExprKind::LetRec(..) => self.reject(
+                "path-by-path proofs do not support local recursive functions; move this one to \
+                 the top level",
+            ),
             ExprKind::Msg(..) => {
                 self.reject("path-by-path proofs do not support `MSG`: use `m'send`")
             }
@@ -319,7 +322,9 @@ impl<'h> Evaluator<'h> {
             | ExprKind::Operation(..)
             | ExprKind::ClassRec(..)
             | ExprKind::Any(_)
-            | ExprKind::Error => self.reject("path-by-path proofs do not support this form"),
+            | ExprKind::Error => {
+                self.reject("path-by-path proofs do not support this kind of expression")
+            }
         }
     }
 

@@ -355,8 +355,8 @@ impl Prover<'_, '_> {
         let is_unused = |at: &&usize| {
             matches!(lemmas[**at].form, Form::Loop(_)) && !self.evaluator.loops.contains(at)
         };
-        let reason =
-            "no step reaches a fold of this function whose state and elements have these types";
+        let reason = "this `loop` invariant is never used, because no step reaches a fold in this \
+                      function whose accumulator and elements have these types";
         Ok(self
             .tried
             .iter()

@@ -23,20 +23,21 @@ impl fmt::Display for Gap {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Answers => {
-                "honest nodes keep answering Byzantine messages with new values: bound the values \
-                 in `[verify.only]`"
+                "evc could not try all Byzantine messages, because honest nodes keep answering \
+                 with new values: bound the values in `[verify.only]`"
             }
             Self::Bodies => {
                 "the search tried only some of the messages that Byzantine nodes can send: raise \
                  `--bodies`"
             }
             Self::Type => {
-                "the search has no value for some field of a Byzantine message: put a value of \
-                 that field's type into `[[messages]]`, and keep `Signed` out of type parameters"
+                "evc cannot fill some field of a Byzantine message, either because it knows no \
+                 value of the field's type (add one to `[[messages]]`), or because a type \
+                 parameter contains `Signed` (move `Signed` out of the parameter)"
             }
             Self::HonestRuns => {
-                "the search did not even try all values that a Byzantine node sends if it follows \
-                 the protocol: bound the values in `[verify.only]`"
+                "evc could not list all values that a Byzantine node would send if it were \
+                 honest: bound the values in `[verify.only]`"
             }
         })
     }

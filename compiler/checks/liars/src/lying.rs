@@ -1,7 +1,5 @@
 //! A summary of the Byzantine messages that were tried, for reports.
 
-use std::fmt::Write as _;
-
 use evc_runtime::{Header, Loc};
 
 use crate::listing::Gap;
@@ -40,16 +38,35 @@ impl Lying {
     }
 
     /// Describes the tried messages in a sentence, such as "`b` may send any of 6 messages at any
-    /// time: 4 `vote`, 2 `ack`".
+    /// time (4 `vote`, 2 `ack`)".
     pub fn words(&self) -> String {
         let liars: Vec<_> = self.liars.iter().map(|liar| format!("`{liar}`")).collect();
-        let all: usize = self.bodies.iter().map(|tried| tried.count).sum();
-        let mut text =
-            format!("{} may send any of {all} messages at any time", liars.join(" and "));
-        let named = self.bodies.iter().filter(|tried| tried.count > 0 || tried.gap.is_some());
-        for (at, Tried { header, count, gap }) in named.enumerate() {
-            let cut = if gap.is_some() { " (not all)" } else { "" };
-            let _ = write!(text, "{} {count}{cut} `{header}`", if at == 0 { ":" } else { "," });
+        let liars = match &liars[..] {
+            [others @ .., last] if !others.is_empty() => {
+                format!("{} and {last}", others.join(", "))
+            }
+            _ => liars.concat(),
+        };
+        let sent: Vec<_> = self.bodies.iter().filter(|tried| tried.count > 0).collect();
+        let mut text = match &sent[..] {
+            [] => format!("evc tried no messages from {liars}"),
+            [Tried { header, count: 1, .. }] => {
+                format!("{liars} may send one particular `{header}` message at any time")
+            }
+            _ => {
+                let all: usize = sent.iter().map(|tried| tried.count).sum();
+                let counts: Vec<_> =
+                    sent.iter().map(|it| format!("{} `{}`", it.count, it.header)).collect();
+                format!(
+                    "{liars} may send any of {all} messages at any time ({})",
+                    counts.join(", ")
+                )
+            }
+        };
+        let partial = self.bodies.iter().filter(|tried| tried.gap.is_some());
+        let partial: Vec<_> = partial.map(|tried| format!("`{}`", tried.header)).collect();
+        if !partial.is_empty() {
+            text += &format!("; not all possible contents were tried for {}", partial.join(", "));
         }
         text.extend(self.is_sample.then_some("; this is a sample, so no search can be complete"));
         text

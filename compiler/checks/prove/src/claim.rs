@@ -266,7 +266,10 @@ impl NormalForm for Translation {
     fn translate_proposition(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Translated {
         self.parts += 1;
         if self.parts > PARTS_MAX {
-            return reject_claim(expr.span, "it is too large when its definitions are written out");
+            return reject_claim(
+                expr.span,
+                "this formula is too large for the prover once its definitions are expanded",
+            );
         }
         let whole = apply_scope(expr, scope);
         // The membership test of a bounded quantifier has the type `Bool`, but cannot be evaluated.
@@ -390,7 +393,7 @@ impl Translation {
             }
             _ if evc_hir::semantics::is_linearizable(&self.hir, head) => reject_claim(
                 expr.span,
-                "proofs do not support `linearizable`: check it with `evc verify`",
+                "proofs do not support `linearizable`; check the claim with `evc verify`",
             ),
             _ => match self.unfold_application(expr, scope) {
                 Some((body, scope)) => self.translate_proposition(&body, truth, &scope),
@@ -433,7 +436,7 @@ impl Translation {
                     return reject_claim(
                         span,
                         "this quantifier over events depends on the whole run, but proofs cover \
-                         only its finite prefixes",
+                         only finite prefixes of a run",
                     );
                 }
                 let event = self.new_event_variable(span, &mut made)?;
@@ -448,8 +451,8 @@ impl Translation {
                              (`forall x in xs`) or an event"
                         }
                         _ => {
-                            "the solver could choose a value for this variable that cannot occur \
-                             in a run: take the value from an event, as in `X observes v @ e`"
+                            "the solver could give this variable a value that no run can have; \
+                             bind the variable to a value from an event, as in `X observes v @ e`"
                         }
                     };
                     return reject_claim(span, reason);
@@ -506,8 +509,8 @@ impl Translation {
         if self.hir.types.any_part(ty, &is_no_data) {
             return reject_claim(
                 span,
-                "the type of this variable contains events, propositions, classes, types or \
-                 functions",
+                "proofs do not support a variable whose type contains events, propositions, \
+                 classes, types or functions",
             );
         }
         let id = self.new_local(ty, span);
@@ -579,8 +582,8 @@ impl Translation {
         if self.has_event_variables(&body) {
             return reject_claim(
                 expr.span,
-                "it computes with an event: use events only with `observes`, `location`, `before` \
-                 and `=`",
+                "proofs support events only in `observes`, `location`, `before` and `=`, but this \
+                 expression uses one in another way",
             );
         }
         self.check_not_generic(&body)?;

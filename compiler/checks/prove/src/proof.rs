@@ -219,8 +219,8 @@ fn report_conjecture_result(
     let place = &match failed {
         None => return (control.progress)(Progress::Holds(subject)),
         Some(Condition::Consecution(step)) => match transitions.steps[step].message {
-            Some(id) => format!("on `{}`", problem.system[id].name),
-            None => "on the boot message".to_owned(),
+            Some(id) => format!("for a step that handles `{}`", problem.system[id].name),
+            None => "for a step that handles the boot message".to_owned(),
         },
         Some(Condition::Initiation | Condition::Consequence) => "before any event".to_owned(),
     };

@@ -203,7 +203,10 @@ fn merge_declarations(
     let has_same_messages = compiled.messages.starts_with(&defined.messages)
         && compiled.messages.len() == defined.messages.len() + observed;
     if defined.params != compiled.params || !has_same_messages {
-        return reject_claim(span, "the compiled program declares other parameters or messages");
+        return reject_claim(
+            span,
+            "the compiled program and the specification declare different parameters or messages",
+        );
     }
     let mut both = compiled.clone();
     for ty in &defined.types {

@@ -267,8 +267,8 @@ pub enum ModelError {
     /// Timed delays are combined with crashes. Nodes can crash at any time, but time only jumps
     /// from the end of one delay to the next.
     #[error(
-        "timed delays cannot be combined with crashes: nodes crash at any time, but timed \
-         delays do not cover every time"
+        "timed delays cannot be combined with crashes: a node can crash at any moment, but a \
+         timed search does not try every moment"
     )]
     TimedCrashes,
     /// Timed delays are combined with any number of duplicates: time passes only while no message
@@ -281,14 +281,14 @@ pub enum ModelError {
     /// Timed delays are combined with Byzantine nodes. They can send at any time, but time only
     /// jumps from the end of one delay to the next.
     #[error(
-        "timed delays cannot be combined with Byzantine nodes: these send at any time, but timed \
-         delays do not cover every time"
+        "timed delays cannot be combined with Byzantine nodes: they can send at any moment, but a \
+         timed search does not try every moment"
     )]
     TimedLies,
     /// Timed delays are combined with clients, which send at any time.
     #[error(
-        "timed delays cannot be combined with clients: they send at any time, but timed \
-         delays do not cover every time"
+        "timed delays cannot be combined with clients: they can send at any moment, but a timed \
+         search does not try every moment"
     )]
     TimedRequests,
 }

@@ -151,21 +151,24 @@ pub struct Unrepeatable;
 impl fmt::Display for Limit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::States(max) => write!(f, "there are more than {max} states"),
-            Self::Depth(1) => f.write_str("some states are more than 1 step from the start"),
-            Self::Depth(max) => write!(f, "some states are more than {max} steps from the start"),
-            Self::Memory(max) => write!(f, "the search needs more than {max} bytes of memory"),
+            Self::States(1) => f.write_str("the search reached its limit of 1 state"),
+            Self::States(max) => write!(f, "the search reached its limit of {max} states"),
+            Self::Depth(1) => f.write_str("the search reached its depth limit of 1 step"),
+            Self::Depth(max) => write!(f, "the search reached its depth limit of {max} steps"),
+            Self::Memory(max) => write!(f, "the search reached its memory limit of {max} bytes"),
             Self::Disk(why) => write!(f, "the visited states cannot be written to disk: {why}"),
-            Self::Time(1) => f.write_str("the search needs more than a second"),
-            Self::Time(max) => write!(f, "the search needs more than {max} seconds"),
-            Self::Endless => f.write_str("liveness properties were only checked on runs that end"),
+            Self::Time(1) => f.write_str("the search reached its time limit of 1 second"),
+            Self::Time(max) => write!(f, "the search reached its time limit of {max} seconds"),
+            Self::Endless => f.write_str("liveness properties were checked only on runs that end"),
             Self::Standstill => f.write_str(
-                "the search fires timers only when no message is in flight, and here nodes can \
-                 exchange messages forever",
+                "nodes can exchange messages forever, and the search fires no timer while a \
+                 message is in flight",
             ),
-            Self::Vain(steps) => write!(f, "the last {steps} steps found no new state"),
-            Self::Runs(1) => f.write_str("one run does not cover all states"),
-            Self::Runs(runs) => write!(f, "{runs} runs do not cover all states"),
+            Self::Vain(steps) => {
+                write!(f, "the search found no new state in {steps} steps in a row")
+            }
+            Self::Runs(1) => f.write_str("one random run does not cover all states"),
+            Self::Runs(runs) => write!(f, "{runs} random runs do not cover all states"),
             Self::Stopped | Self::Observer | Self::Misled | Self::Reduced => {
                 f.write_str("the search was stopped")
             }

@@ -1,5 +1,6 @@
 //! Crashes in the settings: `NODE@STEP`, `NODE@STEP+MS` and `NODE@STEP+MS:kept`.
 
+use evc_base::count_with_noun;
 use evc_deployment::Deployment;
 use evc_runtime::Loc;
 use evc_runtime::sim::{Crash, Recovery, When, World};
@@ -47,10 +48,10 @@ pub fn notes_on_missed_crashes<P: Process, S: Schema<Msg = P::Msg>>(world: &Worl
         When::Time(ms) => format!("`{}` does not crash at {ms} ms", crash.loc),
     };
     let (late, twice) = world.crashes_left();
-    let steps = world.steps();
+    let steps = count_with_noun(world.steps(), "step");
     let now_ms = world.now_ms();
     let late = late.iter().map(|crash| match crash.when {
-        When::Step(_) => format!("{}: the run has {steps} steps\n", at(crash)),
+        When::Step(_) => format!("{}: the run has only {steps}\n", at(crash)),
         When::Time(_) => format!("{}: the run ends at {now_ms} ms\n", at(crash)),
     });
     let twice = twice.iter().map(|crash| format!("{}: it had crashed before\n", at(crash)));

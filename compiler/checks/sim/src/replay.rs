@@ -58,6 +58,9 @@ impl Recorded {
         let joined = join(&named, &deployment).map_err(invalid_input_error)?;
         let notes = match joined.left_out {
             0 => String::new(),
+            1 => "1 event is left out: it depends on a message that its sender has not recorded \
+                  (yet)\n"
+                .to_owned(),
             count => format!(
                 "{count} events are left out: they depend on messages that their senders have not \
                  recorded (yet)\n"

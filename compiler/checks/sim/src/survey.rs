@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Mutex;
 
+use evc_base::count_with_noun;
 use evc_deployment::install_interpreted;
 use evc_deployment::reached::Reached;
 use evc_ir::System;
@@ -240,12 +241,13 @@ impl Survey {
     /// Formats the results: one line with the totals, the lines on what the runs have reached, and
     /// one line for each claim.
     pub fn text(&self) -> String {
-        let mut text = format!("{} runs, {} events", self.runs, self.events);
+        let runs = |count: u64| count_with_noun(count, "run");
+        let mut text = format!("{}, {}", runs(self.runs), count_with_noun(self.events, "event"));
         if self.faulty > 0 {
-            text.push_str(&format!(", {} runs with run-time errors", self.faulty));
+            text.push_str(&format!(", {} with run-time errors", runs(self.faulty)));
         }
         if self.cut > 0 {
-            text.push_str(&format!(", {} runs ended by a limit", self.cut));
+            text.push_str(&format!(", {} ended by a limit", runs(self.cut)));
         }
         text.push('\n');
         text.push_str(&self.reached.to_text());
@@ -257,18 +259,16 @@ impl Survey {
                 (count.not_evaluated, "not evaluated"),
             ];
             let said = all.iter().filter(|(count, _)| *count > 0);
-            let said: Vec<_> = said
-                .map(|(count, what)| {
-                    format!("{what} in {}", evc_base::count_with_noun(*count, "run"))
-                })
-                .collect();
+            let said: Vec<_> =
+                said.map(|(count, what)| format!("{what} in {}", runs(*count))).collect();
             let assuming = if count.held > 0 { self.assumptions.get(at) } else { None };
             let assuming = assuming.map_or("", String::as_str);
             text.push_str(&format!("{name}: {}{assuming}\n", said.join(", ")));
         }
         if let Some(Counterexample { events, seed, .. }) = &self.worst {
+            let events = count_with_noun(*events, "event");
             text.push_str(&format!(
-                "the shortest run with a violation has {events} events: --seed {seed}\n"
+                "the shortest run with a violation has {events}: --seed {seed}\n"
             ));
         }
         text

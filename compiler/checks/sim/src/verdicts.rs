@@ -107,10 +107,10 @@ impl Claims {
         self.claims.iter().map(|claim| assumptions_suffix(&self.reference, *claim)).collect()
     }
 
-    /// Returns the keyword and the name of each claim, as in `invariant safe`.
+    /// Returns the kind and the name of each claim, as in `invariant safe`.
     pub fn titles(&self) -> Vec<String> {
         let name = |claim: &Claim| {
-            format!("{} {}", self.reference.kind(*claim), self.reference.name(*claim))
+            format!("{} {}", self.reference.kind_in_words(*claim), self.reference.name(*claim))
         };
         self.claims.iter().map(name).collect()
     }
@@ -159,8 +159,8 @@ impl Verdicts {
                     reference.observed_headers(*claim).intersection(omitted).next()
             {
                 *verdict = Verdict::NotEvaluated(Obstacle::Refined(format!(
-                    "it is false for the known events, but an unlogged `{header}` event could \
-                     change the state that it reads: log these events"
+                    "the known events violate the claim, but an unlogged `{header}` event may have \
+                     changed a state that the claim reads: log all `{header}` events"
                 )));
             }
         }

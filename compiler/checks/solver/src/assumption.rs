@@ -54,23 +54,27 @@ pub enum Assumption {
 impl fmt::Display for Assumption {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Constraint { name, .. } => write!(f, "the constraint of `{name}`"),
+            Self::Constraint { name, .. } => write!(f, "the constraint on the parameter `{name}`"),
             Self::Declared { name, .. } if name == FAIR_DELIVERY => write!(
                 f,
-                "`{name}`: each message arrives, no node crashes or stops, and no function of the \
-                 configuration faults"
+                "`{name}` (each message arrives, no node crashes or stops, and no function defined \
+                 in the configuration has a run-time error)"
             ),
             Self::Declared { name, .. } if name == NO_FAULTS => {
-                write!(f, "`{name}`: no step has a run-time error, such as an overflow")
+                write!(f, "`{name}` (no step has a run-time error, such as an overflow)")
             }
             Self::Declared { name, .. } => write!(f, "`{name}`"),
-            Self::Decider(name) => write!(f, "that `{name}` decides equality"),
-            Self::Internal(name) => write!(f, "that `{name}` is internal"),
+            Self::Decider(name) => write!(f, "that the parameter `{name}` decides equality"),
+            Self::Internal(name) => {
+                write!(f, "that the message `{name}` never comes from outside the system")
+            }
             Self::InternalToNodes => f.write_str("that internal messages go only to nodes"),
-            Self::DistinctLocations => f.write_str("that no parameter lists a location twice"),
-            Self::DistinctValues => f.write_str("that no parameter lists a value twice"),
-            Self::OneProcess => f.write_str("for `refines`, that there is one node"),
-            Self::CompiledAsDefined => f.write_str("that the classes are compiled as defined"),
+            Self::DistinctLocations => {
+                f.write_str("that no location is listed twice in a parameter")
+            }
+            Self::DistinctValues => f.write_str("that no value is listed twice in a parameter"),
+            Self::OneProcess => f.write_str("that there is only one node (for `refines`)"),
+            Self::CompiledAsDefined => f.write_str("that the specification is compiled correctly"),
         }
     }
 }

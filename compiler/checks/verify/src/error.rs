@@ -30,26 +30,26 @@ pub enum VerifyError {
 pub enum Conflict {
     /// Timed delays, and nodes that crash or stop.
     #[error(
-        "`--delays timed` cannot be combined with `--crashes` or `--stops`: nodes crash at any \
-         time, but timed delays do not cover every time"
+        "`--delays timed` cannot be combined with `--crashes` or `--stops`: a node can crash at \
+         any moment, but a timed search does not try every moment"
     )]
     TimedCrashes,
     /// Timed delays and actions.
     #[error(
-        "`--delays timed` cannot be combined with actions: they happen at any time, but timed \
-         delays do not cover every time"
+        "`--delays timed` cannot be combined with actions: an action can happen at any moment, but \
+         a timed search does not try every moment"
     )]
     TimedActions,
     /// Timed delays and Byzantine nodes.
     #[error(
-        "`--delays timed` cannot be combined with `--byzantine`: Byzantine nodes send at any time, \
-         but timed delays do not cover every time"
+        "`--delays timed` cannot be combined with `--byzantine`: a Byzantine node can send at any \
+         moment, but a timed search does not try every moment"
     )]
     TimedLiars,
     /// Timed delays and an upgrade.
     #[error(
-        "`--delays timed` cannot be combined with `--from`: nodes are upgraded at any time, but \
-         timed delays do not cover every time"
+        "`--delays timed` cannot be combined with `--from`: a node can be upgraded at any moment, \
+         but a timed search does not try every moment"
     )]
     TimedUpgrade,
     /// Deadlines and `[verify.forget]`.

@@ -85,8 +85,8 @@ impl Upgrade {
         let mut hidden = sent.iter().filter_map(|twin| self.twins.get(twin));
         let header = hidden.find(|header| observed.contains(header))?;
         Some(format!(
-            "old nodes have `{header}` messages that do not fit the new type: keep the old fields \
-             and constructors for one more version"
+            "the claim cannot observe some `{header}` messages of old nodes, because they do not \
+             fit the new type: keep the old fields and constructors for one more version"
         ))
     }
 

@@ -133,7 +133,7 @@ pub struct Rest {
 /// Returns the error for the command or option `what`, which only the installed `evc` supports.
 pub fn needs_program_error(what: &str) -> Error {
     Error::environment(format!("`{what}` needs an installed evc"))
-        .help("without one, there are `check`, `sim`, `verify`, `graph` and `explain`")
+        .help("only `check`, `sim`, `verify`, `graph` and `explain` work without an installation")
 }
 
 /// Fails at the first of `options` that is given, unless `frontend` is the installed `evc`. Each

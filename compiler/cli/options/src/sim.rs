@@ -199,8 +199,11 @@ impl Arguments {
             .help("`evc verify --follow` makes mixed runs that follow a trace"));
         }
         if is_mixed && (self.interactive || self.attack.is_some()) {
-            return Err(Error::environment("the mixed schedule chooses each step itself")
-                .help("leave out `--schedule`"));
+            return Err(Error::environment(
+                "the mixed schedule cannot be combined with `--interactive` or `--attack`, \
+                 because it chooses each step itself",
+            )
+            .help("leave out `--schedule`"));
         }
         if self.interactive && self.file == "-" {
             return Err(Error::environment(

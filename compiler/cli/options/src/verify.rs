@@ -275,24 +275,23 @@ impl Arguments {
     /// Checks that `--search` is compatible with `--follow`, `--max-states`, `--disk` and `--part`.
     pub fn check_search_order(&self) -> evc_api::Result {
         if !self.follow.is_empty() && !matches!(self.search, Search::Auto | Search::Mixed) {
-            return Err(
-                Error::environment("only mixed runs follow a trace").help("leave out `--search`")
-            );
+            return Err(Error::environment("`--follow` works only with a mixed search")
+                .help("leave out `--search`"));
         }
         if self.max_states.is_some() && matches!(self.search, Search::Mixed) {
             return Err(Error::environment(
-                "mixed runs store no states, so `--max-states` cannot end them",
+                "`--max-states` cannot limit a mixed search, which stores no states",
             )
             .help("use `--runs` or `--time`"));
         }
         let is_breadth_first =
             matches!(self.search, Search::Auto | Search::Breadth) && self.follow.is_empty();
         if self.disk.is_some() && !is_breadth_first {
-            return Err(Error::environment("only a breadth-first search moves states to a disk")
+            return Err(Error::environment("`--disk` works only with a breadth-first search")
                 .help("leave out `--disk` or `--search`"));
         }
         if self.part.is_some() && is_breadth_first {
-            return Err(Error::environment("a breadth-first search has no parts")
+            return Err(Error::environment("`--part` cannot split a breadth-first search")
                 .help("add `--search mixed`, `--search swarm` or `--search random`"));
         }
         Ok(())
@@ -394,7 +393,7 @@ impl Arguments {
 fn parse_loss_count(text: &str) -> Result<u32, String> {
     text.parse().map_err(|_| {
         if text.contains('.') {
-            "expected a number of messages; a probability is for `evc sim --drop-rate`".into()
+            "expected a number of messages; for a probability, use `evc sim --drop-rate`".into()
         } else {
             format!("expected a number up to {}", u32::MAX)
         }

@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use evc_api::Error;
 use evc_api::sim::{Game, Liars, Lie, Player};
+use evc_base::count_with_noun;
 use evc_deployment::Remembered;
 use evc_runtime::sim::{Offered, Pending, Recovery, Step, World};
 use evc_runtime::trace::{Cause, Choice, Happening, Incident, Posted, Record, Trace, Written};
@@ -358,7 +359,7 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
             let Some(before) = self.past.pop() else {
                 let said = match undone {
                     0 => "there is nothing to undo".to_owned(),
-                    _ => format!("only {undone} could be undone"),
+                    _ => format!("only {} could be undone", count_with_noun(undone, "command")),
                 };
                 return format!("{said}\n{}", self.status_line());
             };
@@ -376,7 +377,10 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
             .check_outputs([path])
             .and_then(|()| write(path, &self.build_trace().to_json_lines()));
         match written.map_err(Failure::into_error) {
-            Ok(()) => format!("{} steps written to `{}`\n", self.now.world.steps(), path.display()),
+            Ok(()) => {
+                let steps = count_with_noun(self.now.world.steps(), "step");
+                format!("{steps} written to `{}`\n", path.display())
+            }
             Err(Error::Environment(reason) | Error::Input(reason)) => {
                 format!("{}\n", reason.message)
             }
@@ -457,10 +461,10 @@ fn describe_incident(incident: &Incident) -> String {
     let step = incident.step;
     match &incident.happening {
         Happening::Lost { message, to, .. } => {
-            format!("step {step}: {message} to {to} is lost\n")
+            format!("step {step}: message {message} to {to} is lost\n")
         }
         Happening::Duplicated { message, copy, to, .. } => {
-            format!("step {step}: {copy} to {to} is a copy of {message}\n")
+            format!("step {step}: message {copy} to {to} is a copy of message {message}\n")
         }
         Happening::Crashed(loc) => format!("step {step}: {loc} crashes\n"),
         Happening::Recovered(loc, Recovery::Fresh) => {

@@ -27,7 +27,7 @@ fn a_program_that_follows_the_specification_passes() {
     let ended = drive("right", "--node a --runs 3 --steps 10", &passing(3));
     assert_eq!(ended.status, Some(0), "{}", ended.err);
     expect![[r#"
-        questions that the program answered: 3 delivering `add`, 21 letting time pass
+        the program answered 3 deliveries of `add` and 21 clock ticks
         s: the program matches the specification of node a in 3 runs, with 24 answers
     "#]]
     .assert_eq(&ended.out);
@@ -54,7 +54,7 @@ fn a_difference_is_shown_in_a_short_run() {
           the program:        a sends pass 4 to b
           the specification:  a sends pass 3 to b
           the latest event of a (answer 2): it receives add 3
-          a is in its initial state
+          before the mismatch, a is in its initial state
         no step can be removed from this run; `--seed 7 --runs 1` reproduces it
     "#]]
     .assert_eq(&ended.out);
@@ -71,10 +71,10 @@ fn the_default_limits_are_named() {
         ended.out
     };
     expect![[r#"
-        questions that the program answered: 20 delivering `add`, 131 letting time pass
-        left out: the runs with more than 10 requests of a client, because `[[clients]]` has no `times`
+        the program answered 20 deliveries of `add` and 131 clock ticks
+        left out: runs in which a client sends more than 10 requests, because that is the limit if `[[clients]]` does not set `times`
         s: the program matches the specification of node a in 2 runs, with 151 answers
-        {"command":"drive","answer":"yes","status":0,"verdict":"followed","summary":"s: the program matches the specification of node a in 2 runs, with 151 answers","seed":null,"reason":null,"questions":{"receives":{"add":20},"time":131,"restarts":0},"left_out":[{"kind":"run","names":[],"description":"the runs with more than 10 requests of a client","reason":"`[[clients]]` has no `times`","status":0}]}
+        {"command":"drive","answer":"yes","status":0,"verdict":"followed","summary":"s: the program matches the specification of node a in 2 runs, with 151 answers","seed":null,"reason":null,"questions":{"receives":{"add":20},"time":131,"restarts":0},"left_out":[{"kind":"run","names":[],"description":"runs in which a client sends more than 10 requests","reason":"that is the limit if `[[clients]]` does not set `times`","status":0}]}
     "#]].assert_eq(&(drive("") + &drive("--json ")));
 }
 
@@ -83,7 +83,7 @@ fn a_difference_is_reported_as_json() {
     let ended = drive("json", "--node a --seed 7 --json", &passing(4));
     assert_eq!(ended.status, Some(1), "{}", ended.err);
     expect![[r#"
-        {"command":"drive","answer":"no","status":1,"verdict":"refused","summary":"answer 2: no run of the specification `s` explains this answer","seed":7,"reason":"  the program:        a sends pass 4 to b\n  the specification:  a sends pass 3 to b\n  the latest event of a (answer 2): it receives add 3\n  a is in its initial state","questions":null}
+        {"command":"drive","answer":"no","status":1,"verdict":"refused","summary":"answer 2: no run of the specification `s` explains this answer","seed":7,"reason":"  the program:        a sends pass 4 to b\n  the specification:  a sends pass 3 to b\n  the latest event of a (answer 2): it receives add 3\n  before the mismatch, a is in its initial state","questions":null}
     "#]].assert_eq(&ended.out);
 }
 
@@ -100,7 +100,7 @@ fn only_a_fault_at_the_driven_node_is_a_difference() {
     };
     assert_eq!(drive("a").status, Some(0));
     let ended = drive("b");
-    assert!(ended.status == Some(1) && ended.out.contains("this event faults"), "{}", ended.out);
+    assert!(ended.status == Some(1) && ended.out.contains("has a run-time error"), "{}", ended.out);
 }
 
 #[test]
@@ -119,11 +119,11 @@ fn a_program_that_breaks_the_protocol_is_reported() {
         Some(1) error: with the seed 0, the program's answer is invalid: expected a JSON object on one line
           question  {"start":"a","parameters":{"a":"a","b":"b","c":"c","user":"user"}}
           answer    hello
-          help: an answer is like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error
+          help: an answer looks like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error
         Some(1) error: with the seed 0, the program's answer is invalid: expected a location, found "d": the locations are `a`, `b`, `c`, `user`
           question  {"start":"a","parameters":{"a":"a","b":"b","c":"c","user":"user"}}
           answer    {"sends":[{"to":"d","header":"pass"}]}
-          help: an answer is like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error
+          help: an answer looks like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error
     "#]].assert_eq(&texts.concat());
     assert_eq!(drive("broken", "--node a --timeout 0", "exec sleep 100").status, Some(2));
     assert_eq!(drive("broken", "--node user", "exit").status, Some(1));
@@ -153,7 +153,7 @@ fn requests_also_come_late_in_a_run() {
     assert!(ended.status == Some(1) && ended.out.contains("sends stored 1"), "{}", ended.out);
     let ended = drive("--runs 10 --drop-rate 1");
     expect![[r#"
-        questions that the program answered: 10 delivering `put`
+        the program answered 10 deliveries of `put`
         left out: the messages `pong` and `stored`, because no run included such a message
         s: the program matches the specification of node a in 10 runs, with 10 answers
     "#]]

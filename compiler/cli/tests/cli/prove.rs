@@ -86,35 +86,35 @@ fn a_proof_names_its_lemmas_and_assumptions() {
     }
     let files = Files::new("raft", RAFT);
     expect![[r#"
-        compiled correctly: proved, for the interpreter, generated Rust and the prover
+        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
         lemma votes_remembered: proved
         lemma one_vote: proved
         lemma voters_voted: proved
         lemma elected_by_majority: proved
         lemma elected_once: proved
         guarantee election_safety: proved
-        links: messages may be delayed, reordered, lost or duplicated; only `input` messages come from outside
+        links: messages may be delayed, reordered, lost or duplicated; only `input` messages come from outside the system
         nodes: any node may stop; no node is Byzantine or loses its state
-        faults: a step may have a run-time error, such as an overflow; it then has no effect
-        assumed: that no parameter lists a location twice
-        cross-check: a short search with `p.toml` finds no violation of a proved claim; checked on only some runs: `election_safety`
+        faults: a step may have a run-time error, such as an overflow; such a step has no effect
+        assumed: that no location is listed twice in a parameter
+        cross-check: a short search with `p.toml` finds no violation of a proved claim; `election_safety` is checked on only some runs
         left out: the claims `terms_positive`, `terms_grow`, `votes_stand`, `terms_begin`, `asked` and `leaders_lead`, because `--check` selects something else
         proved, for any number of processes
     "#]]
     .assert_eq(&files.text("prove p.evml --check election_safety", 0));
     expect![[r#"
-        compiled correctly: proved, for the interpreter, generated Rust, the variant `no-passes` and the prover
+        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator, the variant `no-passes` and the prover
     "#]]
     .assert_eq(&files.text("prove p.evml --same", 0));
     expect![[r#"
-        compiled correctly: proved, for the interpreter, generated Rust and the prover
+        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
         memory asked: proved
         guarantee leaders_lead: proved
-        links: messages may be delayed, reordered, lost or duplicated; only `input` messages come from outside
+        links: messages may be delayed, reordered, lost or duplicated; only `input` messages come from outside the system
         nodes: any node may stop; no node is Byzantine or loses its state
-        faults: a step may have a run-time error, such as an overflow; it then has no effect
-        assumed: that no parameter lists a location twice
-        cross-check: a short search with `p.toml` finds no violation of a proved claim; checked on only some runs: `asked`, `leaders_lead`
+        faults: a step may have a run-time error, such as an overflow; such a step has no effect
+        assumed: that no location is listed twice in a parameter
+        cross-check: a short search with `p.toml` finds no violation of a proved claim; `asked` and `leaders_lead` are checked on only some runs
         left out: the claims `terms_positive`, `terms_grow`, `votes_stand`, `terms_begin` and `election_safety`, because `--check` selects something else
         proved, for any number of processes
     "#]]
@@ -132,8 +132,8 @@ fn a_missing_lemma_shows_the_step() {
     fs::remove_file(files.folder.join("p.toml")).unwrap();
     let text = files.text("prove p.evml --check single_use", 3);
     assert!(text.contains("guarantee single_use: not proved: this step may break it"), "{text}");
-    assert!(text.contains("  receives     ● token "), "{text}");
-    assert!(text.contains("\n               p1\n"), "one process is enough: {text}");
+    assert!(text.contains("  receives              ● token "), "{text}");
+    assert!(text.contains("\n                        p1\n"), "one process is enough: {text}");
     assert!(text.ends_with("not proved: 1 of 1 claim\n"), "{text}");
 }
 
@@ -216,7 +216,7 @@ fn mistakes_in_a_proof_have_their_places() {
         text += &files.text("prove p.evml", 1);
     }
     expect![[r#"
-        compiled correctly: proved, for the interpreter, generated Rust and the prover
+        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
         error: there is no claim `single_us`
           help: did you mean `single_use`?
         error[EV0010]: expected a definition or a claim, found a declaration that changes the system
@@ -239,7 +239,7 @@ fn mistakes_in_a_proof_have_their_places() {
                found `Bool`
           = help: to turn a `Bool` into a number, write `if b then 1 else 0`
 
-        compiled correctly: proved, for the interpreter, generated Rust and the prover
+        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
         error[EV0314]: expected a state, found a class that does not always have one value
           ┌─ p.proof:1:34
           │

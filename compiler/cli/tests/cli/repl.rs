@@ -116,7 +116,7 @@ input ask : Shape
             minus : Int -> Int -> Int
             2 : Int
             input ask, ``ask`` : Shape
-            Shape Class, no events at here
+            Shape Class, no events at location `here`
             {Dot}
             {Line 2}
         "#]],
@@ -143,31 +143,31 @@ fn a_class_is_fed_events_by_hand() {
         &["repl", &spec],
         script,
         expect![[r#"
-        Int Class, no events at here
-          Sum = 0
-        {4}
-          Sum = 4
-        {7}
-          Sum = 7
-        {9}
-          Sum = 9
-          1  add 3                {4}
-          2  ``add`` 4            {7}
-          3  add 6                {9}
-        1 event at here
-          Sum = 4
-        {4}
-          Sum = 4
-        no events at here
-          Sum = 0
-        no events
-        Int Class, no events at somewhere
-          Sum = 0
-        {1; 12}
-          Sum = 12
-        Loc Class, no events at here
-          State at <input>:12:8 = here
-    "#]],
+            Int Class, no events at location `here`
+              Sum = 0
+            {4}
+              Sum = 4
+            {7}
+              Sum = 7
+            {9}
+              Sum = 9
+              1  add 3                {4}
+              2  ``add`` 4            {7}
+              3  add 6                {9}
+            1 event at location `here`
+              Sum = 4
+            {4}
+              Sum = 4
+            no events at location `here`
+              Sum = 0
+            no events
+            Int Class, no events at location `somewhere`
+              Sum = 0
+            {1; 12}
+              Sum = 12
+            Loc Class, no events at location `here`
+              State at <input>:12:8 = here
+        "#]],
     );
 }
 
@@ -192,29 +192,29 @@ item
         &["repl", &spec, "--config", &config],
         script,
         expect![[r#"
-        desk : Loc
-        {n1; n2} : Loc Bag
-        (1, `one`) : Int * Tok
-        Interface Class, no events at n1
-          Sum = 0
-        {total'send desk (n1, 4)}
-          Sum = 4
-        {total'send desk (n1, 7)}
-          Sum = 7
-          1  add 3                {total'send desk (n1, 4)}
-          2  signed add 4         {total'send desk (n1, 7)}
-        Interface Class, no events at n2
-          Sum = 0
-        {total'send desk (n2, 4)}
-          Sum = 4
-        (Int * Tok) Class, no events at n1
-          Last = (1, `one`)
-        {(1, `one`)}
-          Last = (2, `two`)
-        {(2, `two`)}
-          Last = (3, `three`)
-        Loc * Int -> Interface
-    "#]],
+            desk : Loc
+            {n1; n2} : Loc Bag
+            (1, `one`) : Int * Tok
+            Interface Class, no events at location `n1`
+              Sum = 0
+            {total'send desk (n1, 4)}
+              Sum = 4
+            {total'send desk (n1, 7)}
+              Sum = 7
+              1  add 3                {total'send desk (n1, 4)}
+              2  signed add 4         {total'send desk (n1, 7)}
+            Interface Class, no events at location `n2`
+              Sum = 0
+            {total'send desk (n2, 4)}
+              Sum = 4
+            (Int * Tok) Class, no events at location `n1`
+              Last = (1, `one`)
+            {(1, `one`)}
+              Last = (2, `two`)
+            {(2, `two`)}
+              Last = (3, `three`)
+            Loc * Int -> Interface
+        "#]],
     );
 }
 
@@ -260,7 +260,7 @@ x
             error: this is not a class: its type is `Loc`
             <input>:9:8: error[EV0403]: the parameter `client` has no value
             error: no class is chosen: choose one with `:class`
-            error: counter.evml:9:15: division by zero: the event has no effect
+            error: counter.evml:9:15: division by zero; the event has no effect
             <input>:13:8: error[EV0201]: type mismatch
             <input>:14:12: error[EV0201]: type mismatch
             <input>:15:8: error[EV0405]: there is no message `ad`
@@ -331,7 +331,7 @@ fn an_event_that_faults_leaves_the_states() {
     let Ended { status, out, err } = evc_reading(script.as_bytes(), &["repl", &spec]);
     assert_eq!(status, Some(1));
     expect![[r#"
-        Int Class, no events at here
+        Int Class, no events at location `here`
           Sum = 0
         {4}
           Sum = 4
@@ -340,7 +340,7 @@ fn an_event_that_faults_leaves_the_states() {
     "#]]
     .assert_eq(&out);
     let last = err.lines().last().unwrap_or_default();
-    assert_eq!(last, "error: counter.evml:9:15: division by zero: the event has no effect");
+    assert_eq!(last, "error: counter.evml:9:15: division by zero; the event has no effect");
 }
 
 #[test]
@@ -392,7 +392,7 @@ fn a_class_begins_at_a_node_that_runs_it() {
         let script = format!(":class {class}\n");
         let ended = evc_reading(script.as_bytes(), &["repl", &specification, "-c", &config]);
         assert!(
-            ended.out.contains(&format!("no events at {node}\n")),
+            ended.out.contains(&format!("no events at location `{node}`\n")),
             "{class}: {}{}",
             ended.out,
             ended.err

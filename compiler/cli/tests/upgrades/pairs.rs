@@ -161,7 +161,7 @@ fn the_check_the_start_and_a_model_agree() {
         *outcomes.entry((values.is_some(), is_always_refused)).or_default() += 1;
         let state = checked.out.lines().find_map(|line| line.strip_prefix("state")).unwrap_or("");
         let Some(values) = values else {
-            assert!(is_always_refused || state.contains("is gone: once it has changed"), "{said}");
+            assert!(is_always_refused || state.contains("is gone: unless it still has"), "{said}");
             continue;
         };
         let values: Vec<String> = values.iter().map(ToString::to_string).collect();

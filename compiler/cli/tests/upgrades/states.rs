@@ -48,8 +48,8 @@ fn a_stored_state_is_taken_over_by_the_names_of_its_parts() {
         logs(
             &node,
             "takes over from another version: 3 parts kept; `Latest` is carried from `Last`; `Sum` \
-             is carried from `Sum`; `Writes : Int` begins with its initial value; `Frozen` is \
-             dropped\n",
+             is carried from `Sum` of the previous version; `Writes : Int` begins with its initial \
+             value; `Frozen` is dropped\n",
         );
         // Nothing is carried a second time.
         stop(node);

@@ -118,9 +118,9 @@ fn claims_observe_the_values_that_a_takeover_gives() {
           guarantee twice: held
           `Writes` only at upgraded nodes
         back: status 1
-          The last step of this run faults in event 1 at n1: the upgrade is refused: `Writes` is gone, but may have changed since the start. To keep it: `carry … from Writes`. To lose it: drop = ["Writes"] in the configuration. No shorter run has a fault.
+          This run ends with a run-time error in event 1 at n1: the upgrade is refused: `Writes` is gone, but may have changed since the start. To keep it: `carry … from Writes`. To lose it: drop = ["Writes"] in the configuration. No shorter run has a run-time error.
         altered: status 3
-          ordering grows: not evaluated: it relates events of `Sum`, which may be defined differently in the old version: write the claim in terms of messages that both versions have
+          ordering grows: not evaluated: the claim relates several events of `Sum`, but the old version may define it differently: write the claim in terms of messages that both versions have
           invariant small: held at each node separately
           `Sum` only at upgraded nodes
         retyped: status 1

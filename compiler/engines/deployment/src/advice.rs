@@ -379,7 +379,7 @@ impl Reader<'_> {
         }
         let messages = if unknown.len() == 1 { "message" } else { "messages" };
         Err(format!(
-            "is a trace of another specification: `{}` lacks its {messages} {}",
+            "is a trace of another specification: `{}` does not declare the {messages} {}",
             self.deployment.name(),
             join_with_and(&unknown)
         ))

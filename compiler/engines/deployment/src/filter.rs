@@ -54,8 +54,9 @@ impl MessageFilter {
             Err(fault) => {
                 let body = self.schema.body(msg);
                 let body = Spellings::of(&self.schema).body(header, &body).to_string();
-                let why =
-                    format!("`[verify.only]` faults for the message `{header} {body}`: {fault}");
+                let why = format!(
+                    "`[verify.only]` has a run-time error on the message `{header} {body}`: {fault}"
+                );
                 self.failure.get_or_init(|| why);
                 false
             }

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, OnceLock};
 
-use evc_base::Span;
+use evc_base::{Span, count_with_noun};
 use evc_config::Byzantine;
 use evc_runtime::Loc;
 
@@ -18,7 +18,8 @@ impl Deployment {
         let nodes: Vec<Loc> = self.config.internal().collect();
         match byzantine {
             Byzantine::Any(count) if *count > nodes.len() => Err(DeploymentError::Liars(format!(
-                "{count} nodes cannot lie, because there are only {}",
+                "cannot make {} Byzantine, because the configuration has only {}",
+                count_with_noun(*count as u64, "node"),
                 nodes.len()
             ))),
             Byzantine::Any(count) => {
@@ -30,8 +31,7 @@ impl Deployment {
                 let liar = |(name, _): &(String, Span)| {
                     let liar = self.named(name)?;
                     let is_node = nodes.contains(&liar);
-                    let why =
-                        || format!("`{liar}` is external: no process runs there that could lie");
+                    let why = || format!("`{liar}` is external, and only nodes can be Byzantine");
                     if is_node { Ok(liar) } else { Err(DeploymentError::Liars(why())) }
                 };
                 let mut liars = names.iter().map(liar).collect::<Result<Vec<_>, _>>()?;

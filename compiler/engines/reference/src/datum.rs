@@ -30,7 +30,7 @@ pub enum NoDatum {
     #[error("{0}")]
     Fault(Fault),
     /// It contains a function.
-    #[error("it compares functions")]
+    #[error("it compares functions, which evc cannot do")]
     Function,
     /// It is a proposition that cannot be decided.
     #[error("{0}")]
@@ -41,13 +41,13 @@ pub enum NoDatum {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unseen {
     /// The values depend on earlier outputs.
-    #[error("it observes a class that remembers outputs, and a search does not record outputs")]
+    #[error("the search does not record outputs, so it cannot observe a class that remembers them")]
     Remembered,
     /// The class fails at run time at that output.
     #[error("{0}")]
     Fault(Fault),
     /// The values contain functions.
-    #[error("it compares functions")]
+    #[error("it compares functions, which evc cannot do")]
     Function,
 }
 

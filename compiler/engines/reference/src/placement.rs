@@ -61,9 +61,9 @@ impl ForeignStates {
     /// these states keep their initial values.
     pub fn rejection_reason(&self) -> String {
         format!(
-            "the verdict depends on a state in `{}` that `main` does not run at {}: restrict that \
-             state to its nodes and add a default for the others, as in `(X @ nodes) ? (\\slf. \
-             {{0}})`",
+            "`{}` includes a state that `main` does not run at {}, and the verdict depends on that \
+             state: restrict it to the nodes that run it, and give the others a default, as in \
+             `(X @ nodes) ? (\\slf. {{0}})`",
             self.class,
             self.node_names()
         )

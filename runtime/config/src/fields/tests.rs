@@ -33,8 +33,8 @@ fn an_unknown_key_gets_a_similar_one_or_all_of_them() {
     let unknown = |known: &[&str]| {
         read("key = 1", |field| Read::<u8>::Err(field.unknown_key_error("it", known)))
     };
-    assert_eq!(unknown(&["to", "keys"]), "0..3 it has no `key`; did you mean `keys`?");
-    assert_eq!(unknown(&["to"]), "0..3 it has no `key`; the only key is `to`");
+    assert_eq!(unknown(&["to", "keys"]), "0..3 unknown key `key` in it; did you mean `keys`?");
+    assert_eq!(unknown(&["to"]), "0..3 unknown key `key` in it; the only key is `to`");
     let many = unknown(&["from"; 20]);
     assert_eq!(many.matches("`from`").count(), 20, "{many}");
 }

@@ -130,7 +130,7 @@ header = 'x'
 folder = 'certs'
 ";
     let expected = [
-        "1: a configuration has no `booot`; did you mean `boot`?",
+        "1: unknown key `booot` in a configuration; did you mean `boot`?",
         "2: `restart` has the wrong form: expected `true` or `false`, found a string; write \
          `restart = true` or `restart = false`",
         "5: two locations have the address `h:1`; give one of the two another port",
@@ -141,7 +141,7 @@ folder = 'certs'
         "9: unknown location `nobody`; add it under `[locations]`, as in `nobody = \
          \"127.0.0.1:7000\"`",
         "10: a message needs `value`; add `value = \"…\"`",
-        "14: `[tls]` has no `folder`; the keys are `authority`, `certificate`, `key`",
+        "14: unknown key `folder` in `[tls]`; the keys are `authority`, `certificate`, `key`",
     ];
     assert_eq!(error(text), expected.map(|line| format!("c.toml:{line}")).join("\n"));
     let text = error("[locations]\np = 'h:1'\np = 'h:2'");

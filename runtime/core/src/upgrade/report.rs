@@ -56,14 +56,18 @@ impl Change {
         }
     }
 
-    /// Summarises `changes` on one line: the number of parts that are kept, followed by each other
-    /// change.
+    /// Summarises `changes` on one line: the number of parts that are kept, if there are any,
+    /// followed by each other change.
     pub fn summary<'c>(changes: impl IntoIterator<Item = &'c Self>) -> String {
         let (kept, others): (Vec<&Self>, Vec<&Self>) =
             changes.into_iter().partition(|change| matches!(change, Self::Kept(_)));
-        let plural = if kept.len() == 1 { "" } else { "s" };
-        let kept = format!("{} part{plural} kept", kept.len());
-        others.iter().fold(kept, |line, change| format!("{line}; {change}"))
+        let kept = match kept.len() {
+            0 => others.is_empty().then(|| "nothing to keep".to_owned()),
+            1 => Some("1 part kept".to_owned()),
+            count => Some(format!("{count} parts kept")),
+        };
+        let others = others.iter().map(ToString::to_string);
+        kept.into_iter().chain(others).collect::<Vec<_>>().join("; ")
     }
 }
 
@@ -71,6 +75,9 @@ impl fmt::Display for Change {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Kept(part) => write!(f, "`{part}` is kept"),
+            Self::Carried { part, from } if part == from => {
+                write!(f, "`{part}` is carried from `{from}` of the previous version")
+            }
             Self::Carried { part, from } => write!(f, "`{part}` is carried from `{from}`"),
             Self::Begins { part, value: Some(value) } => {
                 write!(f, "`{part}` begins with {}", crate::text::Written::untyped(value))
@@ -81,7 +88,11 @@ impl fmt::Display for Change {
             Self::Dropped(part) => write!(f, "`{part}` is dropped"),
             Self::Gone(part) => {
                 let or = if can_be_carried(part) { "a `carry` or " } else { "" };
-                write!(f, "`{part}` is gone: once it has changed, that needs {or}drop = [{part:?}]")
+                write!(
+                    f,
+                    "`{part}` is gone: unless it still has its initial value, it needs {or}drop = \
+                     [{part:?}]"
+                )
             }
             Self::Narrowed { part, constructors } => {
                 write!(f, "`{part}` is kept unless it contains `{}`", constructors.join("` or `"))
@@ -90,11 +101,18 @@ impl fmt::Display for Change {
                 write!(f, "`{part}` is kept")?;
                 if !filled.is_empty() {
                     let fields: Vec<&str> = filled.iter().map(String::as_str).collect();
-                    write!(f, " with a zero as `{}`", fields.join("` and `"))?;
+                    let noun = if fields.len() == 1 { "field" } else { "fields" };
+                    let fields = fields.join("`, `");
+                    write!(f, " with the new {noun} `{fields}` set to zero or empty")?;
                 }
                 if !missing.is_empty() {
                     let names: Vec<&str> = missing.iter().map(String::as_str).collect();
-                    write!(f, " unless it uses `{}`", names.join("` or `"))?;
+                    write!(
+                        f,
+                        ", but only if it does not use `{}` (a field that is zero or empty counts \
+                         as unused)",
+                        names.join("` or `")
+                    )?;
                 }
                 Ok(())
             }
@@ -204,8 +222,9 @@ impl fmt::Display for Refusal {
             ),
             Self::Converted { old, ty, new } => write!(
                 f,
-                "`{old}` was carried from `{new}`, which would now be reset. To convert it back: \
-                 `carry {new} from {} by {} ;;`. To lose it: drop = [{old:?}] in the configuration",
+                "a `carry` has converted `{new}` to `{old}`, but none converts it back. To keep \
+                 the value, add `carry {new} from {} by {} ;;`. To reset `{new}` instead, set \
+                 drop = [{old:?}] in the configuration",
                 carry_source_syntax(old),
                 carry_function_template(ty)
             ),

@@ -46,18 +46,18 @@ fn parts_are_matched_by_their_names() {
     expect![[r#"
         2 parts kept
         1 part kept; `B : Int` begins with 1
-        1 part kept; `B` is gone: once it has changed, that needs a `carry` or drop = ["B"]
+        1 part kept; `B` is gone: unless it still has its initial value, it needs a `carry` or drop = ["B"]
         1 part kept; `B` is dropped
         refused: `A` is gone and `B` is new, with the same type. If this is a new name: `carry B from A ;;`. If not: drop = ["A"] in the configuration
-        0 parts kept; `B : Int` begins with 1; `A` is dropped
-        0 parts kept; `B` is carried from `A`
+        `B : Int` begins with 1; `A` is dropped
+        `B` is carried from `A`
         refused: `A : Int` has become `A : Int * Int`. To convert it: `carry A from A by \slf. \(old : Int). … ;;`
         refused: `A : Int * Int` has become `A : Int`. To convert it: `carry A from A by \slf. \(old : Int * Int). … ;;`
         refused: `A` is gone and `Count (X || Y)` is new, with the same type. If they are the same, define the new one as a class `X`, with `carry X from A ;;`. If not: drop = ["A"] in the configuration
-        0 parts kept; `A` is carried from `A`
+        `A` is carried from `A` of the previous version
         refused: the `carry` of `A` takes a value of type `Bool`, but the old version has `A : Int`. Convert it with `by \slf. \(old : Int). …`
-        refused: `B` was carried from `A`, which would now be reset. To convert it back: `carry A from B by \slf. \(old : Int * Int). … ;;`. To lose it: drop = ["B"] in the configuration
-        0 parts kept; `A : Int` begins with 0; `B` is dropped
+        refused: a `carry` has converted `A` to `B`, but none converts it back. To keep the value, add `carry A from B by \slf. \(old : Int * Int). … ;;`. To reset `A` instead, set drop = ["B"] in the configuration
+        `A : Int` begins with 0; `B` is dropped
     "#]].assert_eq(&said.concat());
 }
 

@@ -362,7 +362,8 @@ fn files_are_found_from_the_configuration() {
     assert_eq!(tls.certificate_of("n1"), Path::new("/etc/node.pem"));
     assert_eq!(
         parse("[tls]\nfolder = 'certs'").unwrap_err(),
-        "deploy/c.toml:2: `[tls]` has no `folder`; the keys are `authority`, `certificate`, `key`"
+        "deploy/c.toml:2: unknown key `folder` in `[tls]`; \
+         the keys are `authority`, `certificate`, `key`"
     );
 }
 

@@ -61,9 +61,9 @@ pub(super) fn protocol_error(broken: ProtocolError, schedule: Schedule) -> Error
                 "{run}the program's answer is invalid: {reason}\n  question  {question}\n  \
                  answer    {answer}"
             );
-            Error::input(message).help(
-                r#"an answer is like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error"#,
-            )
+            let example = r#"{"sends":[{"to":"a","header":"ask","value":1}]}"#;
+            Error::input(message)
+                .help(format!("an answer looks like {example}; print other text to standard error"))
         }
     }
 }

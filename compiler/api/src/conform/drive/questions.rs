@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use evc_base::{count_with_noun, join_with_and};
 use evc_conform::drive::Coverage;
 use evc_runtime::Value;
 use serde::Serialize;
@@ -26,18 +27,20 @@ impl Questions {
         }
     }
 
-    /// Returns a line that counts the questions, such as ``12 delivering `add` ``.
+    /// Returns a line that counts the questions, such as ``12 deliveries of `add` ``.
     pub(super) fn text(&self) -> String {
-        let receipts =
-            self.receives.iter().map(|(name, count)| format!("{count} delivering `{name}`"));
+        let receipts = self.receives.iter().map(|(name, count)| match count {
+            1 => format!("1 delivery of `{name}`"),
+            _ => format!("{count} deliveries of `{name}`"),
+        });
         let mut kinds: Vec<String> = receipts.collect();
         if self.time > 0 {
-            kinds.push(format!("{} letting time pass", self.time));
+            kinds.push(count_with_noun(self.time, "clock tick"));
         }
         if self.restarts > 0 {
-            kinds.push(format!("{} restarting the node", self.restarts));
+            kinds.push(count_with_noun(self.restarts, "restart"));
         }
-        format!("questions that the program answered: {}\n", kinds.join(", "))
+        format!("the program answered {}\n", join_with_and(&kinds))
     }
 }
 

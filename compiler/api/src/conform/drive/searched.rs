@@ -94,7 +94,7 @@ pub fn verify_and_test_program(
         let verification = verify::verify_all_claims(deployment, &settings, host)?;
         let mut left_out = verification.left_out().clone();
         if verification.answer() == Answer::No {
-            let reason = "the specification itself does not hold";
+            let reason = "the specification itself fails verification";
             left_out.add(Omission::described(OmissionKind::Run, "the program", reason));
             return Ok(Searched { verification, comparison: Comparison::Skipped, left_out });
         }
@@ -141,7 +141,7 @@ pub fn verify_and_test_program(
 
         let mut missing_steps = searched.left_out.clone();
         if histories.next().is_some() {
-            let reason = format!("evc plays at most {HISTORIES_MAX}");
+            let reason = format!("evc tests at most {HISTORIES_MAX} histories");
             missing_steps.add(Omission::described(
                 OmissionKind::Run,
                 "the longer histories",
@@ -151,11 +151,12 @@ pub fn verify_and_test_program(
         left_out.add_all(&missing_steps);
         for source in sources.iter().filter(|source| !source.has_restarts()) {
             let description = format!("the restarts of `{}`", source.node());
-            let reason = "a restart changes its state, and the configuration allows no restart";
+            let reason =
+                "a restart can change the node's state, and the configuration allows no restart";
             left_out.add(Omission::described(OmissionKind::Run, description, reason).accepted());
         }
         let uncompared = coverage.uncompared_states(&subject.model);
-        let reason = "the program's answers omit all or part of their member `state`";
+        let reason = "the program's answers do not report the whole value under the key `state`";
         left_out.add(Omission::named(OmissionKind::State, uncompared, reason).accepted());
         let summary = success_summary(deployment, &nodes, counts, missing_steps.is_empty());
         let comparison = Comparison::Followed {
@@ -203,14 +204,14 @@ fn success_summary(
 ) -> String {
     let names: Vec<String> = nodes.iter().map(Loc::to_string).collect();
     format!(
-        "{}: the program matches the specification of {} in {} ({}), in {} after another path to \
-         the same state, and in {} after a restart",
+        "{}: the program matches the specification of {} in {} ({}), in {} from a state reached \
+         by another path, and in {} after a restart",
         deployment.name(),
         join_with_and(&names),
         count_with_noun(counts.transitions, "local transition"),
         if is_whole { "all that were searched" } else { "but there are more" },
         count_with_noun(counts.second_steps, "step"),
-        counts.after_restart
+        count_with_noun(counts.after_restart, "step")
     )
 }
 

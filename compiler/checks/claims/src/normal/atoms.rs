@@ -104,7 +104,8 @@ impl Translation<'_> {
             return Ok(known as u32);
         }
         if self.observed.len() == OBSERVED_MAX {
-            return self.reject(class.span, "it observes too many classes");
+            return self
+                .reject(class.span, "the claim observes more classes than the search can track");
         }
         let class = self.formulas.reference.adopt(class.clone());
         self.observed.push(Observed { class, before, selection: Selection::Nothing });
@@ -230,8 +231,8 @@ impl Translation<'_> {
         } else {
             self.reject(
                 expr.span,
-                "it computes with an event: use events only with `observes`, `location`, `before` \
-                 and `=`",
+                "the search cannot compute with events: use them only with `observes`, `location`, \
+                 `before` and `=`",
             )
         }
     }

@@ -73,7 +73,9 @@ impl Translation<'_> {
             View::Con(Con::Event, _) => self.new_event_variable(made),
             _ if types.any_part(like.ty, &has_no_values) => {
                 let ty = types.show(like.ty);
-                let reason = format!("it quantifies over all values of the type `{ty}`");
+                let reason = format!(
+                    "it quantifies over the type `{ty}`, and evc cannot try all values of that type"
+                );
                 return self.reject(like.span, &reason);
             }
             _ => {
@@ -157,8 +159,8 @@ impl Translation<'_> {
             ExprKind::Local(id, _) if self.events.contains(&id) => Ok(id),
             _ => self.reject(
                 expr.span,
-                "it uses an event that is the result of an expression: bind the event with \
-                 `exists` or `forall`",
+                "the search cannot use an event that is the result of an expression: bind the \
+                 event with `exists` or `forall`",
             ),
         }
     }

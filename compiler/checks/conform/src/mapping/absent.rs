@@ -44,8 +44,8 @@ impl Mapping {
             if place.is_text {
                 return Err(format!(
                     "this line has `{path}` only within the value of `{}`; in the mapping, \
-                     capture it with a group in `pattern`, or write `objects = \"nested\"` if it \
-                     is unrelated",
+                     either read that `{path}` with a group in `pattern`, or ignore it as \
+                     unrelated with `objects = \"nested\"`",
                     place.path
                 ));
             }
@@ -88,18 +88,18 @@ impl Namesake {
     /// fix.
     pub fn error_message(&self) -> String {
         let Self { path, member, .. } = self;
-        let other = "or `objects = \"nested\"` if that member is unrelated";
+        let other = "or `objects = \"nested\"` to ignore the key as unrelated";
         let keys = member.split('.').map(|key| if is_index(key) { "*" } else { key });
         let each = Vec::from_iter(keys).join(".");
         if each == *member {
             return format!(
-                "this line has `{member}` but no `{path}`; in the mapping, write `${member}`, \
-                 {other}"
+                "this line has `{member}` but no `{path}`; in the mapping, write `${member}` to \
+                 read that key, {other}"
             );
         }
         format!(
-            "this line has `{path}` only inside an array; in the mapping, write `[${each}]` for \
-             all items, `${member}` for one item, {other}"
+            "this line has `{path}` only inside an array; in the mapping, write `[${each}]` to \
+             read all items, `${member}` to read one item, {other}"
         )
     }
 }

@@ -511,6 +511,6 @@ pub fn unknown_name_error(
 
 /// Returns the diagnostic for `error` in the field `path` of a log line.
 fn field_error(path: &str, span: Span, error: String) -> Box<Diagnostic> {
-    let message = if path.is_empty() { error } else { format!("the member `{path}`: {error}") };
+    let message = if path.is_empty() { error } else { format!("the value of `{path}`: {error}") };
     Diagnostic::error(codes::TYPE_MISMATCH, span, message).into()
 }

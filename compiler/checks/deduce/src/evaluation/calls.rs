@@ -387,12 +387,14 @@ impl<'h> Evaluator<'h> {
         args: Vec<Value<'h>>,
     ) -> Evaluated<'h> {
         if self.depth == DEPTH_MAX {
-            return self.reject(format!("more than {DEPTH_MAX} calls are nested here"));
+            return self
+                .reject(format!("path-by-path proofs support at most {DEPTH_MAX} nested calls"));
         }
         self.calls = if self.depth == 0 { 0 } else { self.calls + 1 };
         if self.calls > CALLS_MAX {
             return self.reject(format!(
-                "this takes more than {CALLS_MAX} calls: hide a function with `definition`"
+                "expanding this call exceeds the limit of {CALLS_MAX} calls; hide the body of a \
+                 function with `definition`"
             ));
         }
         let is_library = (id.0 as usize) < self.hir.library;

@@ -195,8 +195,8 @@ impl<'h> Evaluator<'h> {
                 self.span = own.class.span;
                 if !input.generators.is_empty() {
                     return self.reject(
-                        "one event may give this state several inputs: path-by-path proofs \
-                         support one",
+                        "one event may give this state several inputs, but path-by-path proofs \
+                         support only one",
                     );
                 }
                 let has_other = Term::any(all.iter().map(|other| other.input.guard.clone()));

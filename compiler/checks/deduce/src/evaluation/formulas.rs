@@ -235,8 +235,9 @@ impl<'h> Evaluator<'h> {
             return Ok(known);
         }
         if self.is_complete {
-            return self
-                .reject("no lemma says what this class produces: claim one with `was-observed`");
+            return self.reject(
+                "no lemma says what this class produces; add a lemma about it with `was-observed`",
+            );
         }
         let at = self.theory.ghosts.len();
         let variable = Term::variable(name, &Sort::atom(&format!("{name} ghost {at}")));

@@ -133,7 +133,8 @@ impl<'h> Evaluator<'h> {
             self.unknowns = unknowns;
             outcome = match run(self) {
                 _ if count == PATHS_MAX => self.reject(format!(
-                    "there are more than {PATHS_MAX} paths {unit}: give its functions contracts"
+                    "the proof {unit} exceeds the limit of {PATHS_MAX} paths; write contracts for \
+                     the functions on these paths"
                 )),
                 Err(Stop::End) => Ok(()),
                 other => other,

@@ -147,8 +147,8 @@ impl<'h> Evaluator<'h> {
         let has_liar = Term::exists(std::slice::from_ref(&liar), &is_byzantine(&liar));
         self.require_condition(
             &has_liar.or(goal),
-            "this returns its signed value without a fault: claim that in a lemma, or assume that \
-             some location lies",
+            "this call returns its signed value without a run-time error: claim that in a lemma, \
+             or assume that some location is Byzantine (`lies`)",
         );
     }
 

@@ -294,8 +294,10 @@ impl<'h> Evaluator<'h> {
             if !fact.is_closed()
                 || fact.has_part(&|it| matches!(it.op(), Op::State(_) | Op::Invariants))
             {
-                return this
-                    .reject("path-by-path proofs assume only facts about parameters and liars");
+                return this.reject(
+                    "in a path-by-path proof, an assumption can refer only to parameters and to \
+                     `lies`",
+                );
             }
             Ok(without_hints(&fact))
         });

@@ -74,27 +74,29 @@ impl<'h> Evaluator<'h> {
                     panic!("the lemma is no contract")
                 };
                 self.span = own.span;
-                let unit = format!("in `{}`", hir[contract.function.id].name);
+                let unit = format!("in the function `{}`", hir[contract.function.id].name);
                 self.explore_paths(&unit, premises, &|this| this.check_contract(lemma, contract))
             }
             Unit::Step(message) => {
-                self.explore_paths(&format!("on {}", event(message)), premises, &|this| {
-                    this.check_step(message)
-                })
+                let unit = format!("for a step that handles {}", event(message));
+                self.explore_paths(&unit, premises, &|this| this.check_step(message))
             }
             Unit::Observation(ghost, message) => {
                 let class = &self.theory.ghosts[ghost].name;
                 let unit = if self.observed_class_inputs(ghost).message {
-                    format!("for the values of `{class}` on {}", event(message))
+                    format!(
+                        "for the values that `{class}` produces when a node handles {}",
+                        event(message)
+                    )
                 } else {
-                    format!("for the values of `{class}`")
+                    format!("for the values that `{class}` produces")
                 };
                 self.explore_paths(&unit, premises, &|this| this.check_observation(ghost, message))
             }
             Unit::Client(ghost, output) => {
                 let class = &self.theory.ghosts[ghost].name;
                 let unit = format!(
-                    "for the values of `{class}` on {}, at a client that signs",
+                    "for the values that `{class}` produces when a signing client receives {}",
                     event(Some(output))
                 );
                 self.explore_paths(&unit, premises, &|this| {
@@ -224,7 +226,7 @@ impl<'h> Evaluator<'h> {
             .any_occurs_in(first, &|word| !matches!(word, Word::Unset | Word::Lies))
         {
             return self.reject(
-                "the first value of ghost state can depend only on its keys and on parameters",
+                "the initial value of ghost state can depend only on its keys and on parameters",
             );
         }
         self.under_binder(keys, &Term::bool(true), |this| this.evaluate_to_term(first, &env))

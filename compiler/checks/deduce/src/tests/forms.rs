@@ -108,7 +108,7 @@ fn invariants_hold_at_the_start_and_after_each_step() {
     let right = proved_counter();
     right.gives("proved");
     right.with("\\slf. 0", "\\slf. ~1").gives("natural fails before any event");
-    right.with("else 1", "else 0").gives("sent fails on `go`");
+    right.with("else 1", "else 0").gives("sent fails for a step that handles `go`");
     right.with("e => n > 0", "e => n > 1").gives("positive fails from its premises");
     right
         .with("value-at P'state a >= 0", "forall b : Loc. value-at P'state a >= value-at P'state b")
@@ -125,11 +125,13 @@ fn each_way_to_send_is_recorded() {
         "{(if n > 3 then note'send hub 1 else note'send hub 0)}",
         "bag-append {} {sent | sent in {note'send hub 0}}",
     ] {
-        right.with("{note'send hub (s + n)}", sent).gives("sent fails on `go`");
+        right
+            .with("{note'send hub (s + n)}", sent)
+            .gives("sent fails for a step that handles `go`");
     }
     right
         .with("main P", "main P || Output (\\slf. {note'send hub 0})")
-        .gives("sent fails on the boot message");
+        .gives("sent fails for a step that handles the boot message");
 }
 
 #[test]
@@ -139,7 +141,7 @@ fn an_action_has_the_values_that_enable_it() {
         "enable go within 5 from (\\slf. \\s. {s + 1}) o P'memory ;; let positive",
     );
     right.gives("proved");
-    right.with("{s + 1}", "{s + 1; s}").gives("sent fails on `go`");
+    right.with("{s + 1}", "{s + 1; s}").gives("sent fails for a step that handles `go`");
 }
 
 #[test]
@@ -156,7 +158,7 @@ fn each_copy_of_an_included_text_has_its_own_state() {
         check(&analysed(&files, "include counter"), &[], expected);
     };
     check(&inner, "proved");
-    check(&inner.replace("else 1", "else 0"), "sent fails on `go`");
+    check(&inner.replace("else 1", "else 0"), "sent fails for a step that handles `go`");
 }
 
 #[test]
@@ -173,10 +175,12 @@ fn hooks_write_ghost_state() {
     right.gives("proved");
     right.with("ghost false", "ghost (n = 1)").gives("below fails before any event");
     right.with("ghost 0", "ghost unset").gives("latest fails before any event");
-    right.with("last slf = s + n", "last slf = s").gives("latest fails on `go`");
+    right
+        .with("last slf = s + n", "last slf = s")
+        .gives("latest fails for a step that handles `go`");
     right
         .with("made slf (s + n)", "made slf (s + n) /\\ (forall a : Loc. made a (s + n))")
-        .gives("below fails on `go`, for another node");
+        .gives("below fails for a step that handles `go`, for another node");
     right.with("made slf (s + n)", "s > 0").gives("at `s > 0`: expected a ghost relation");
     right.with("(bump n s) (", "(bump n n) (").gives("at `(bump n n)`: expected the variables");
     right.with("ghost 0", "ghost (if made a 1 then 1 else 0)").gives("at `(if made a 1");
@@ -192,13 +196,13 @@ fn a_hook_on_a_message_may_have_hints() {
          guarantee all_told",
     );
     right.gives("proved");
-    right.with("have (n > 0)", "have (n > 1)").gives("telling fails on `go`");
+    right.with("have (n > 0)", "have (n > 1)").gives("telling fails for a step that handles `go`");
     let many = right
         .with("parameter hub", "parameter all : Loc Bag\nparameter hub")
         .with("{note'send hub", "{note'send a")
         .with("(s + n)})", "(s + n) | a in all})");
     many.gives("proved");
-    many.with("have (n > 0)", "have (n > 1)").gives("telling fails on `go`");
+    many.with("have (n > 0)", "have (n > 1)").gives("telling fails for a step that handles `go`");
 }
 
 #[test]
@@ -281,12 +285,12 @@ fn a_contract_is_proved_of_the_body() {
          guarantee rises used",
     );
     right.gives("proved");
-    right.with("n + 1", "n - 1").gives("rises fails in `up`, at its end");
+    right.with("n + 1", "n - 1").gives("rises fails in the function `up`, at its end");
     right.with("n <= 0", "n < 0").gives("used fails");
     right
         .with("if n > 9 then n else up (n + 1)", "up n + 0")
         .with("it >= n", "it > it")
-        .gives("rises fails in `up`, for a call that never returns");
+        .gives("rises fails in the function `up`, for a call that never returns");
     right.with("it >= n", "it >= up n").gives("at `rises`: the contract of a recursive function");
     right
         .with("n > 0 =>", "marked n =>")
@@ -308,10 +312,16 @@ fn cut_counter() -> Texts {
 fn all_invariants_hold_before_and_after_a_cut() {
     let right = cut_counter();
     right.gives("proved");
-    right.with("(gain n) s", "n s").gives("bump_keeps fails on `go`, before the call of `bump`");
-    right.with("(gain n) s", "1 (s - 1)").gives("natural fails on `go`, before the call");
-    right.with("/\\ n > 0 =>", "=>").gives("natural fails in `bump`, at its end");
-    right.with("(keeps slf)", "(keeps hub)").gives("bump_keeps fails in `bump`, at its end");
+    right
+        .with("(gain n) s", "n s")
+        .gives("bump_keeps fails for a step that handles `go`, before the call of `bump`");
+    right
+        .with("(gain n) s", "1 (s - 1)")
+        .gives("natural fails for a step that handles `go`, before the call");
+    right.with("/\\ n > 0 =>", "=>").gives("natural fails in the function `bump`, at its end");
+    right
+        .with("(keeps slf)", "(keeps hub)")
+        .gives("bump_keeps fails in the function `bump`, at its end");
     right.with("invariants slf s /\\ ", "").gives("at `n > 0`: expected `invariants` once");
     right
         .and("let odd = forall a : Loc. invariants a 0 ;; guarantee odd")
@@ -344,7 +354,7 @@ fn two_processes() -> Texts {
 
 #[test]
 fn a_cut_changes_the_state_of_only_one_process() {
-    two_processes().gives("wrong fails in `work`, at its end");
+    two_processes().gives("wrong fails in the function `work`, at its end");
 }
 
 #[test]
@@ -359,7 +369,7 @@ fn a_loop_changes_the_state_of_only_one_process() {
             "loop (work slf n s)
                (\\(s : Int, _ : Interface Bag). \\(_ : Int List). invariants slf s)",
         )
-        .gives("wrong fails on `go`, in the loop of `work`");
+        .gives("wrong fails for a step that handles `go`, in the loop of `work`");
 }
 
 fn summing() -> Texts {
@@ -378,13 +388,15 @@ fn summing() -> Texts {
 fn a_loop_keeps_its_invariant() {
     let right = summing();
     right.gives("proved");
-    right.with(") 0 xs", ") (~1) xs").gives("sums fails in `total`, before the loop");
-    right.with("else 1", "else 0").gives("sums fails in `total`, in the loop");
-    right.with(">= length xs", "> length xs").gives("large fails in `total`, at its end");
+    right.with(") 0 xs", ") (~1) xs").gives("sums fails in the function `total`, before the loop");
+    right.with("else 1", "else 0").gives("sums fails in the function `total`, in the loop");
+    right
+        .with(">= length xs", "> length xs")
+        .gives("large fails in the function `total`, at its end");
     right
         .with("loop (total", "length xs > 0 => loop (total")
         .gives("at `length xs > 0`: a loop has no");
-    right.with("sums large", "sums").gives("at `sums`: no step reaches a fold");
+    right.with("sums large", "sums").gives("at `sums`: this `loop` invariant is never used");
 }
 
 #[test]
@@ -430,7 +442,7 @@ fn a_fold_may_read_the_messages_so_far() {
         guarantee once same";
     let texts = Texts::new(spec, proof);
     texts.with("(number sent)", "7").gives("proved");
-    texts.gives("same fails on `go`");
+    texts.gives("same fails for a step that handles `go`");
 }
 
 fn signing() -> Texts {
@@ -458,9 +470,11 @@ fn signing() -> Texts {
 fn liars_forge_no_signature() {
     let right = signing();
     right.gives("proved");
-    right.with("assume honest", "").gives("obeyed fails for the values of `Obeyed` on `order`");
+    right
+        .with("assume honest", "")
+        .gives("obeyed fails for the values that `Obeyed` produces when a node handles `order`");
     right.with(" | signer m = boss", "").gives("obeyed fails");
-    right.with("| n > 0", "| n >= 0").gives("signed fails on `go`");
+    right.with("| n > 0", "| n >= 0").gives("signed fails for a step that handles `go`");
     right.with("was-signed m", "was-sent order'base boss m").gives("obeyed fails");
     right.with("was-signed m", "was-signed (content m)").gives("at `was-signed (content m)`");
     right
@@ -497,7 +511,7 @@ fn a_process_that_does_not_run_stops_no_other_one() {
         let never = forall m : Int Signed. assert (!(was-signed m)) ;;
         let wrong = forall a : Loc. value-at Count'state a <= 1 ;;
         guarantee kept never wrong";
-    Texts::new(spec, proof).gives("never fails on `go`");
+    Texts::new(spec, proof).gives("never fails for a step that handles `go`");
 }
 
 /// A process of the proof file runs only in the theory, so its faults have to stop nothing.
@@ -518,7 +532,7 @@ fn a_call_that_never_returns_stops_no_other_process() {
           invariants slf s => ensures (spin s) (\\it. invariants slf it /\\ k > 0 /\\ k < 0) ;;
         guarantee watched wrong spins";
     let texts = Texts::new(spec, proof);
-    texts.gives("spins fails in `spin`, for a call that never returns");
+    texts.gives("spins fails in the function `spin`, for a call that never returns");
     texts.with(" /\\ k > 0 /\\ k < 0", "").with("a = 0", "a >= 0").gives("proved");
 }
 
@@ -542,7 +556,8 @@ fn a_fault_stops_no_other_process() {
         let wrong = forall a : Loc. value-at Count'state a <= 1 ;;
         guarantee watched never wrong";
     let texts = Texts::new(spec, proof);
-    let refusal = "at `(outl s)`: on `go`, the solver cannot show that this returns its signed";
+    let refusal = "at `(outl s)`: for a step that handles `go`, the solver cannot show that this \
+                   call returns its signed";
     texts.gives(refusal);
     texts.with("assert (!(lies a))", "lies a => assert (exists b in nodes : b = a)").gives(refusal);
     texts.with("assert (!(lies a))", "assert (exists b in nodes : b = a)").gives(refusal);
@@ -552,7 +567,7 @@ fn a_fault_stops_no_other_process() {
         .gives(refusal);
     texts
         .with("forall a : Loc. assert (!(lies a))", "exists a : Loc. assert (lies a)")
-        .gives("wrong fails on `go`");
+        .gives("wrong fails for a step that handles `go`");
 }
 
 /// At a client, `Other` has no value, so `Late` stays 0 while `Early` counts.
@@ -605,7 +620,7 @@ fn the_first_event_need_not_be_the_boot_message() {
         let wrong = forall a : Loc.
           was-sent tick'base a () => using a /\\ value-at All a > value-at Some a ;;
         guarantee more wrong";
-    Texts::new(spec, proof).gives("wrong fails on the boot message");
+    Texts::new(spec, proof).gives("wrong fails for a step that handles the boot message");
 }
 
 #[test]
@@ -627,16 +642,16 @@ fn contradictory_assumptions_are_reported() {
         .gives("positive is Vacuous");
     proved_counter()
         .and("let quiet = forall n : Int. was-sent note'base hub n => n > 0 ;; assume quiet")
-        .gives("at `quiet`: path-by-path proofs assume only facts about parameters and liars");
+        .gives("at `quiet`: in a path-by-path proof, an assumption can refer only to parameters");
 }
 
 #[test]
 fn a_lemma_alone_is_never_proved() {
     let wrong = proved_counter().with("else 1", "else 0").analysed();
     check(&wrong, &["seen"], "seen is Dependent");
-    check(&wrong, &["sent"], "sent fails on `go`");
+    check(&wrong, &["sent"], "sent fails for a step that handles `go`");
     check(&wrong, &["positive"], "positive is Dependent");
-    check(&wrong, &["sent", "positive"], "sent fails on `go`");
+    check(&wrong, &["sent", "positive"], "sent fails for a step that handles `go`");
     check(&wrong, &["other"], "UnknownClaim");
 }
 
@@ -675,7 +690,7 @@ fn a_name_of_the_text_is_no_name_of_the_prover() {
     );
     let flag = "class Flag = State (\\slf. true, \\slf. \\(). \\s. s, go'base) ;;";
     functions(&format!("input go : Unit\n{many}{flag} let same (n : Int) = n ;;"), &proof)
-        .gives("wrong fails in `same`");
+        .gives("wrong fails in the function `same`");
 }
 
 #[test]
@@ -685,5 +700,5 @@ fn an_evaluation_has_an_end() {
     let analysis =
         functions(&definitions, "let it = follows [] (assert f29) ;; guarantee it").analysed();
     let error = crate::check(&analysis.hir, &analysis.sources).unwrap_err();
-    assert!(error.message.contains("this takes more than 100000 calls"), "{}", error.message);
+    assert!(error.message.contains("exceeds the limit of 100000 calls"), "{}", error.message);
 }

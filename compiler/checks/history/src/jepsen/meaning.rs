@@ -258,7 +258,7 @@ impl<'e> Parts<'e> {
                          found {found}"
                     );
                     return Err(Mistake::new(ended.line, reason).with_help(
-                        "write the value that took effect in both the invocation and its `:ok`",
+                        "in both the invocation and its `:ok`, write the value that took effect",
                     ));
                 }
             }

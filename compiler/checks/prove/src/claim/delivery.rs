@@ -22,12 +22,13 @@ fn check_stmt(system: &System, stmt: &Stmt) -> Translated<()> {
     match &stmt.kind {
         StmtKind::Spawn { .. } | StmtKind::Step { .. } => reject_claim(
             stmt.span,
-            "a ranking does not support spawned machines: check the claim with `evc verify`",
+            "a liveness proof by `ranking` does not support sub-processes; check the claim with \
+             `evc verify`",
         ),
         StmtKind::Send { message, .. } if system[*message].is_restart() => reject_claim(
             stmt.span,
-            "a ranking needs each message to arrive, but nodes reject this restart message from \
-             other nodes: send an `internal` message instead",
+            "a liveness proof by `ranking` needs each message to arrive, but a node rejects a \
+             restart message that another node sends; send an `internal` message instead",
         ),
         StmtKind::Send { .. }
         | StmtKind::Perform(_)

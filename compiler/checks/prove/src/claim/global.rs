@@ -22,8 +22,8 @@ impl Translation {
             return reject_claim(binder.class.span, "proofs cannot count undelivered messages");
         }
         if let Some(binder) = property.further.first() {
-            let reason = "proofs support invariants over only one class: write a proposition \
-                          about the events of both classes instead";
+            let reason = "proofs do not support an invariant over several classes; write a \
+                          proposition about their events instead";
             return reject_claim(binder.class.span, reason);
         }
         let mut claim = self.build_claim(assumed, |this| this.global_invariant_body(property))?;
@@ -47,8 +47,8 @@ impl Translation {
             return reject_claim(property.class.span, reason);
         }
         if is_transient(&self.hir, &property.class) {
-            let reason = "a proof needs a state that exists for a node's whole run: keep this \
-                          state outside `>>=`, `until`, `Once` and `Local`";
+            let reason = "proofs support only states that exist for a node's whole run; define \
+                          this state outside `>>=`, `until`, `Once` and `Local`";
             return reject_claim(property.class.span, reason);
         }
         let state = self.stored_state_function(property)?;
@@ -57,8 +57,8 @@ impl Translation {
         let mut parts = Vec::new();
         if let Some(tabulation) = &property.tabulation {
             let Some(nodes) = property.nodes.clone() else {
-                let reason = "a proof of an `on all` invariant must know its nodes: name them \
-                              with `@`, as in `Node'state @ nodes`";
+                let reason = "to prove an `on all` invariant, evc must know which nodes it is \
+                              about; name them with `@`, as in `Node'state @ nodes`";
                 return reject_claim(property.class.span, reason);
             };
             let map = self.build_application(tabulation.clone(), [state, nodes]);

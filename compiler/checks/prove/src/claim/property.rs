@@ -36,7 +36,7 @@ impl Translation {
         let Some(hypotheses) = property.hypotheses() else {
             return reject_claim(
                 property.span,
-                "it is about the end of a run, which proofs do not cover: check it with `evc \
+                "proofs do not cover claims about the end of a run; check this claim with `evc \
                  verify`",
             );
         };

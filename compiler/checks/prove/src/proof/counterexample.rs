@@ -334,7 +334,7 @@ impl Induction<'_, '_> {
                     .iter()
                     .map(|location| self.theory.context.member_term(&param.ty, &group, location));
                 rows.push(PendingRow {
-                    name: format!("in {}", param.name),
+                    name: format!("member of `{}`", param.name),
                     ty: Ty::Bool,
                     terms: terms.collect(),
                 });

@@ -160,7 +160,10 @@ impl<'a> Execution<'a> {
                     });
                 }
                 if let Some(change) = first_change_of_state(body) {
-                    return reject_claim(change.span, "a loop changes the state");
+                    return reject_claim(
+                        change.span,
+                        "this check does not support a loop that changes the state",
+                    );
                 }
                 let outer = self.clone();
                 let body: Function<'a> = Rc::new(move |encoder, element| {
@@ -194,7 +197,10 @@ impl<'a> Execution<'a> {
                 Value::one(self.frame.eval_expr(encoder, value)?)
             }
             StmtKind::Spawn { at: Some(_), .. } | StmtKind::Step { message: Some(_), .. } => {
-                return reject_claim(stmt.span, "it simulates a location");
+                return reject_claim(
+                    stmt.span,
+                    "this check does not support a class that simulates a location",
+                );
             }
             StmtKind::Spawn { group, machine, at: None, args } => {
                 let mut spawned = Value::empty();

@@ -272,7 +272,10 @@ impl Builder<'_> {
             }
             ExprKind::Local(id, instances) => {
                 let Some(value) = self.value_of_local(*id, instances, env) else {
-                    return reject_claim(expr.span, "a class is a part of a value");
+                    return reject_claim(
+                        expr.span,
+                        "this check does not support a class inside a value",
+                    );
                 };
                 self.read_class(&value, &Environment::default(), args)
             }
@@ -344,7 +347,7 @@ impl Builder<'_> {
         }
         let outer = self.name.clone();
         let Some(body) = self.unfold_definition(id, instances) else {
-            return reject_claim(span, "a class is recursive");
+            return reject_claim(span, "this check does not support recursive classes");
         };
         let node = self.read_class(&body, &Environment::default(), args)?;
         self.name = outer;
@@ -435,8 +438,15 @@ impl Builder<'_> {
                     self.read_sub_processes(expr.span, source, env.close_expr(function))?;
                 Form::Delegate(Delegation { produced, sub_processes }.into())
             }
-            ExprKind::ClassRec(..) => return reject_claim(expr.span, "a class is recursive"),
-            ExprKind::Simulated(..) => return reject_claim(expr.span, "it simulates a location"),
+            ExprKind::ClassRec(..) => {
+                return reject_claim(expr.span, "this check does not support recursive classes");
+            }
+            ExprKind::Simulated(..) => {
+                return reject_claim(
+                    expr.span,
+                    "this check does not support a class that simulates a location",
+                );
+            }
             ExprKind::Local(..)
             | global_name!()
             | ExprKind::Operation(..)
@@ -459,7 +469,10 @@ impl Builder<'_> {
             | ExprKind::Any(_)
             | logical_form!()
             | ExprKind::Error => {
-                return reject_claim(expr.span, "a class is the result of a computation");
+                return reject_claim(
+                    expr.span,
+                    "this check does not support a class that an expression computes",
+                );
             }
         };
         let inputs = inputs.into_iter().map(|input| self.read_class(input, env, Vec::new()));
@@ -494,7 +507,7 @@ impl Builder<'_> {
         expr: &Expr,
     ) -> Translated<NodeId> {
         if self.nodes.len() == NODES_MAX {
-            return reject_claim(expr.span, "it has too many classes");
+            return reject_claim(expr.span, "there are too many classes for this check");
         }
         self.nodes.push(Node { form, inputs, memory, name: self.name.clone(), span: expr.span });
         Ok(self.nodes.len() - 1)

@@ -66,20 +66,20 @@ pub enum Aspect {
 }
 
 impl Display for Mismatch {
-    /// Writes the mismatch as a noun phrase, such as "the messages at `vote`".
+    /// Writes the mismatch as a noun phrase, such as "the messages sent on `vote`".
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.aspect {
-            Aspect::Placement => write!(f, "the placement"),
+            Aspect::Placement => write!(f, "the locations that run a process"),
             Aspect::State(name) => write!(f, "the state of `{name}`"),
-            Aspect::Messages => write!(f, "the messages"),
-            Aspect::Halting => write!(f, "the halting"),
+            Aspect::Messages => write!(f, "the messages sent"),
+            Aspect::Halting => write!(f, "the decision to halt"),
             Aspect::Actions => write!(f, "the enabled actions"),
             Aspect::Result => write!(f, "the result"),
         }?;
         match &self.occasion {
             Occasion::Start => write!(f, " at the start"),
-            Occasion::Boot => write!(f, " at the boot message"),
-            Occasion::Message(name) => write!(f, " at `{name}`"),
+            Occasion::Boot => write!(f, " on the boot message"),
+            Occasion::Message(name) => write!(f, " on `{name}`"),
             Occasion::Between => write!(f, " between events"),
             Occasion::Call(name) => write!(f, " of `{name}`"),
         }

@@ -149,7 +149,7 @@ impl<'a> Encoder<'a> {
     pub(super) fn count_visit(&mut self) -> Translated<()> {
         self.visits += 1;
         if self.visits > VISITS_MAX || self.names.len() > NAMES_MAX {
-            return reject_claim(self.span, "a step is too large");
+            return reject_claim(self.span, "a step is too large for this check");
         }
         Ok(())
     }

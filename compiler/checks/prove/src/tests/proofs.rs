@@ -255,14 +255,14 @@ fn each_form_of_claim_has_its_verdict() {
         chosen: proved
         wrongly: not proved
         bounded: not proved
-        equal: it is about the end of a run, which proofs do not cover: check it with `evc verify`
+        equal: proofs do not cover claims about the end of a run; check this claim with `evc verify`
         excused: vacuous, assuming absurd
         natural: proved
         positive: not proved
         at_nodes: proved
         answered: not proved
         caused: proved
-        last: this quantifier over events depends on the whole run, but proofs cover only its finite prefixes
+        last: this quantifier over events depends on the whole run, but proofs cover only finite prefixes of a run
         assumed: `absurd`
         never: never
     "#]]

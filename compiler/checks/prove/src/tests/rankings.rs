@@ -56,7 +56,7 @@ fn a_ranking_proves_its_claim_under_fair_delivery() {
     let verdicts = texts.verdicts("", solver);
     expect![[r#"
         answered: proved, assuming fair delivery
-        assumed: `fair delivery`: each message arrives, no node crashes or stops, and no function of the configuration faults
+        assumed: `fair delivery` (each message arrives, no node crashes or stops, and no function defined in the configuration has a run-time error)
     "#]].assert_eq(&verdicts);
     for (old, new) in [
         ("guarantee answered", ""),
@@ -82,8 +82,8 @@ fn a_ranking_assumes_no_faults_if_an_operation_may_fault() {
     ] {
         expect![[r#"
             answered: proved, assuming fair delivery, assuming no faults
-            assumed: `fair delivery`: each message arrives, no node crashes or stops, and no function of the configuration faults
-            assumed: `no faults`: no step has a run-time error, such as an overflow
+            assumed: `fair delivery` (each message arrives, no node crashes or stops, and no function defined in the configuration has a run-time error)
+            assumed: `no faults` (no step has a run-time error, such as an overflow)
         "#]].assert_eq(&texts.with(old, new).verdicts("", solver));
     }
 }
@@ -197,8 +197,8 @@ fn a_ranking_refuses_what_its_argument_does_not_cover() {
         answered: expected a variable of the claim's outer `forall`, found `e2 : Event`: copy its name and its type from the claim
         answered: expected a variable of the claim's outer `forall`, found `e1 : Int`: copy its name and its type from the claim
         answered: the claim of a ranking cannot have `before` in its conclusion: remove the `before`
-        answered: this quantifier over events depends on the whole run, but proofs cover only its finite prefixes
-        answered: a ranking does not support spawned machines: check the claim with `evc verify`
+        answered: this quantifier over events depends on the whole run, but proofs cover only finite prefixes of a run
+        answered: a liveness proof by `ranking` does not support sub-processes; check the claim with `evc verify`
     "#]].assert_eq(&verdicts.concat());
 }
 

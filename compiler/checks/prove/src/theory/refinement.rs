@@ -74,11 +74,14 @@ impl Refined {
         if !is_plain {
             return reject_claim(
                 span,
-                "proofs support refinements only without spawned machines and computed messages",
+                "proofs do not support refinements with sub-processes or computed messages",
             );
         }
         if other[other.root].placement.kind != ExprKind::Bool(true) {
-            return reject_claim(span, "proofs support refinements only of a `main` without `@`");
+            return reject_claim(
+                span,
+                "proofs do not support `@` in the `main` of the refined specification",
+            );
         }
         let clashes =
             |one: &evc_ir::TypeDef| own.types.iter().any(|it| it.name == one.name && it != one);

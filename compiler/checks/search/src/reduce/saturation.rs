@@ -71,7 +71,7 @@ pub fn obstacle_to_saturation<P: Process>(
         (delays != Delays::Any, "delays are timed"),
         (expects, "messages have to arrive"),
         (system.has_lies(), "there are Byzantine nodes"),
-        (depth_max.is_some(), "the depth is limited"),
+        (depth_max.is_some(), "the search has a depth limit"),
     ];
     obstacles.into_iter().find_map(|(applies, reason)| applies.then_some(reason))
 }

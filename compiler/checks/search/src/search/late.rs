@@ -85,7 +85,7 @@ pub struct LateReductions {
     has_saturated: bool,
     /// How often transactions were corrected.
     corrections: u32,
-    /// The smallest state limit that allows the discarded searches and the work inside transactions.
+    /// The smallest state limit that allows the discarded searches and the work in transactions.
     states_needed: u64,
 }
 

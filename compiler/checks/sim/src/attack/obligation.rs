@@ -109,12 +109,14 @@ impl Target {
         let automaton = Automaton::new(reference, universe, claim, Statement::Violation, &[])?;
         if !automaton.form.is_liveness {
             return Err(Refused::new(
-                "it does not say that something eventually happens: use `evc verify`",
+                "an attack needs a liveness claim, which says that something eventually happens: \
+                 for this claim, use `evc verify`",
             ));
         }
         if automaton.form.has_causes && automaton.form.needs_order {
             return Err(Refused::new(
-                "its hypothesis depends on `before`: state it for single events, or use `l-before`",
+                "an attack cannot handle `before` in the premise of the claim: state the premise \
+                 for single events, or use `l-before`",
             ));
         }
         // Outcomes also differ in the fields that the claim does not read.
@@ -210,8 +212,9 @@ impl Target {
             return Ok(None);
         };
         let recoloured = self.automaton.minimise_colours_of_all(residuals, places);
-        let (recoloured, renaming) = recoloured
-            .ok_or_else(|| Refused::new("it depends on the causal order of too many events"))?;
+        let (recoloured, renaming) = recoloured.ok_or_else(|| {
+            Refused::new("it depends on the causal order of more events than evc can track")
+        })?;
         *residuals = recoloured.into();
         Ok(Some(renaming))
     }

@@ -116,12 +116,18 @@ impl fmt::Display for Report {
                 "never open in {length}: the claim never waits for an event, so there is nothing \
                  to delay"
             )?,
-            End::Open => write!(f, "open for {length}")?,
+            End::Open => write!(
+                f,
+                "open for {length}: the claim is still unfulfilled when a limit ends the run"
+            )?,
             End::Violated => {
                 write!(f, "violated after {length}: the run ends without fulfilling the claim")?;
             }
             End::Fulfilled(outcome) => {
-                write!(f, "failed: the claim is fulfilled after {length} by {outcome}")?;
+                write!(
+                    f,
+                    "fulfilled despite the attack: {outcome} fulfils the claim after {length}"
+                )?;
             }
         }
         if let End::Open = self.end {
@@ -142,12 +148,16 @@ impl fmt::Display for Report {
             let which = if self.essential.len() == 1 { "node" } else { "any one of" };
             write!(
                 f,
-                "\n  a test run reaches no outcome if {which} {names} stops: try `--crash-at \
-                 {first}@0`"
+                "\n  in a test run, the claim stays unfulfilled if {which} {names} stops: try \
+                 `--crash-at {first}@0`"
             )?;
         }
         if self.faults > 0 {
-            write!(f, "\n  faults in {}: `--chart` shows them", format_step_count(self.faults))?;
+            write!(
+                f,
+                "\n  a run-time error occurs in {}: `--chart` shows where",
+                format_step_count(self.faults)
+            )?;
         }
         Ok(())
     }
@@ -157,13 +167,16 @@ impl fmt::Display for Defeat {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Univalent(None) => {
-                f.write_str("none of the continuations that it tried fulfils the claim")
+                f.write_str("none of the runs that it tried fulfils the claim")
             }
             Self::Univalent(Some(only)) => {
-                write!(f, "the continuations that it tried reach no outcome other than {only}")
+                write!(f, "in the runs that it tried, only {only} fulfils the claim")
             }
             Self::Cornered(choices) => {
-                f.write_str("it reaches a state in which every next message settles the outcome")?;
+                f.write_str(
+                    "the run reaches a state in which each possible next message decides the \
+                     outcome",
+                )?;
                 for choice in choices.iter().take(CHOICES_MAX) {
                     write!(f, "\n    {choice}")?;
                 }

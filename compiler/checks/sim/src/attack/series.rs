@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Mutex;
 
+use evc_base::count_with_noun;
 use evc_claims::Refused;
 use evc_deployment::install_interpreted;
 use evc_hir::ExprKind;
@@ -174,7 +175,7 @@ impl fmt::Display for Series {
         let counts = self.counts.iter().rev();
         let counts: Vec<_> =
             counts.map(|(end, count)| format!("{} in {count}", end.word())).collect();
-        writeln!(f, "{runs} attacks: {}", counts.join(", "))?;
-        writeln!(f, "the worst run has --seed {}", self.worst_seed)
+        writeln!(f, "{}: the claim is {}", count_with_noun(runs, "attack"), counts.join(", "))?;
+        writeln!(f, "the worst run for the protocol has --seed {}", self.worst_seed)
     }
 }

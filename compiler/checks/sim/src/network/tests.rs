@@ -112,13 +112,13 @@ fn what_is_unknown_is_found() {
         ],
         expect![[r#"
             net.toml:1:9: error[EV0401]: this is not TOML: unclosed table, expected `]`
-            net.toml:1:2: error[EV0401]: a network file has no `net`
+            net.toml:1:2: error[EV0401]: unknown key `net` in a network file
             net.toml:1:11: error[EV0401]: `network` has the wrong form
             net.toml:1:1: error[EV0401]: `links` has the wrong form
-            net.toml:2:1: error[EV0401]: `[network]` has no `dorp`
-            net.toml:2:1: error[EV0401]: `[[links]]` has no `form`
-            net.toml:3:1: error[EV0401]: `[[crashes]]` has no `at`
-            net.toml:2:1: error[EV0401]: `[[partitions]]` has no `between`
+            net.toml:2:1: error[EV0401]: unknown key `dorp` in `[network]`
+            net.toml:2:1: error[EV0401]: unknown key `form` in `[[links]]`
+            net.toml:3:1: error[EV0401]: unknown key `at` in `[[crashes]]`
+            net.toml:2:1: error[EV0401]: unknown key `between` in `[[partitions]]`
         "#]],
     );
 }

@@ -29,7 +29,7 @@ use crate::verdicts::findings::{Reduced, Remarks};
 
 /// The reason that is reported for missing reductions if no attempt at the local analysis has
 /// succeeded.
-const UNANALYSED: &str = "the analysis of each process alone has reached a limit";
+const UNANALYSED: &str = "the preliminary analysis of each node alone reached a limit";
 
 /// The reductions that are enabled and sound for a system and its claims.
 #[derive(Default)]
@@ -79,7 +79,8 @@ impl Reductions {
             (ReductionKind::Symmetry, bound.or(liars).or(route)),
             (ReductionKind::Saturation, saturation),
         ];
-        let messages = system.tracks_messages().then_some("undelivered messages are counted");
+        let messages =
+            system.tracks_messages().then_some("the search has to count undelivered messages");
         let obstacles = obstacles.map(|(kind, reason)| (kind, messages.or(reason)));
         let wanted = obstacles.into_iter().filter(|(kind, _)| bounds.reductions.contains(kind));
         let mut reductions = Self {
@@ -338,9 +339,9 @@ fn obstacle_to_order(task: &Task<'_>, round: &Round) -> Option<&'static str> {
         (delays == Delays::Timed, "delays are timed"),
         (drift.is_some(), "deadlines make the order of steps matter"),
         (copies != u32::MAX, "`copies` makes the order of messages matter"),
-        (bounds.depth_max.is_some(), "the depth is limited"),
-        (round.question == Question::Refinement, "a refinement reads the order of steps"),
-        (has_invariants, "a global invariant reads each state"),
+        (bounds.depth_max.is_some(), "the search has a depth limit"),
+        (round.question == Question::Refinement, "a refinement depends on the order of steps"),
+        (has_invariants, "a global invariant has to be checked in every state"),
     ];
     let route = bounds.route.map(|_| "the search is not breadth first");
     route.or_else(|| match bounds.lies {

@@ -120,9 +120,11 @@ fn describe_obstacle(
             let place = place(*one, action, true);
             let action = schema.header(action);
             if one == other {
-                return format!("{one} tells locations apart when it enables `{action}`{place}");
+                return format!(
+                    "{one} tells locations apart when it enables the action `{action}`{place}"
+                );
             }
-            format!("{one} and {other} enable `{action}` differently{place}")
+            format!("the action `{action}` is enabled differently at {one} and {other}{place}")
         }
         Obstacle::Monitor(one, other, labels) => match asymmetric(labels) {
             Some(claim) => {

@@ -122,9 +122,10 @@ impl From<Refuted> for Refused {
     fn from(refuted: Refuted) -> Self {
         match refuted {
             Refuted::Judged(reason) => reason,
-            Refuted::Zeno => {
-                Self::new("the possible counterexample is an infinite run in which no time passes")
-            }
+            Refuted::Zeno => Self::new(
+                "the search found a possible counterexample, but it is an infinite run in which no \
+                 time passes",
+            ),
             Refuted::Merged => Self::new(MERGED),
         }
     }
@@ -464,7 +465,8 @@ impl Task<'_> {
         };
         Ok(match fair().find(|(_, fairness)| *fairness == Fairness::Strong) {
             Some((action, _)) => Err(Refused::new(format!(
-                "a possible counterexample postpones the strongly fair action `{}` forever",
+                "the search found a possible counterexample, but it postpones the strongly fair \
+                 action `{}` forever",
                 hir[action].name
             ))),
             None => Ok(fair().next().map(|(action, _)| action)),

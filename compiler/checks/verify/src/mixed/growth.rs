@@ -277,12 +277,13 @@ fn describe_growth(
     let deployment = &task.deployment;
     match part {
         Part::Pile(header, to) => format!(
-            "equal messages `{header}` to `{to}` pile up ({} {run}): `--copies 1` bounds them",
+            "copies of the same `{header}` message to `{to}` pile up ({} {run}): limit them with \
+             `--copies 1`",
             size.number
         ),
         Part::Body(header) => format!(
             "the contents of `{header}` messages grow {reached}: bound them in `[verify.only]`, or \
-             forget their rounds in `[verify.forget]`"
+             let the search forget old rounds with `[verify.forget]`"
         ),
         Part::Variable(name, node) => {
             let sources = &deployment.analysis.sources;
@@ -304,7 +305,10 @@ fn describe_growth(
             let bound = if size.repeats {
                 "it contains duplicates, so use a set".to_owned()
             } else {
-                format!("bound it in the specification{inputs}, or name it in `[verify.forget]`")
+                format!(
+                    "bound it in the specification{inputs}, or let the search forget it with \
+                     `[verify.forget]`"
+                )
             };
             format!("`{name}` at `{node}`{place} grows {reached}: {bound}")
         }

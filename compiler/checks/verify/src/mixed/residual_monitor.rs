@@ -146,7 +146,7 @@ impl ResidualMonitor {
         next.sort_unstable();
         next.dedup_by_key(|residual| residual.formula);
         if next.len() > RESIDUALS_MAX {
-            return Err(Refused::new("one run has too many values to compare them all"));
+            return Err(Refused::new("a run produces more values than the search can compare"));
         }
         if next == self.residuals {
             self.letters[index] = self.version;

@@ -50,11 +50,12 @@ const LARGEST_BLOCK: u64 = 512;
 const GENERATION_MIN: u64 = 2 * LARGEST_BLOCK;
 
 /// Why a liveness property is not evaluated.
-const INCOMPLETE_RUNS: &str = "no mixed run had a final phase without failures";
+const INCOMPLETE_RUNS: &str =
+    "it needs a run that has a final phase without failures, and no mixed run had one";
 
 /// Why a liveness property is not evaluated if there is a bound on states.
-const CUT_RUNS: &str =
-    "no mixed run both had a final phase without failures and stayed inside the bound";
+const CUT_RUNS: &str = "it needs a run that stays inside the bound and has a final phase without \
+                        failures, and no mixed run did both";
 
 /// Why a claim is not evaluated if a limit is hit before the first run.
 const NO_RUN: &str = "no mixed run was made";

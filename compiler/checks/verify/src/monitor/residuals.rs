@@ -178,7 +178,7 @@ impl Residuals {
         self.steps += 1;
         if self.steps >= self.steps_max || self.all.len() > RESIDUALS_MAX {
             return Err(Refused::new(
-                "its classes produce too many different values to compare them all",
+                "the observed classes produce more distinct values than the search can compare",
             ));
         }
         let formula = self.all[number].formula;

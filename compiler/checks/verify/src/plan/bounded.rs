@@ -22,7 +22,7 @@ pub(super) fn apply_bound(task: &mut Task<'_>) -> Outcome<Result<(), Refused>> {
         return refusal(&"it needs the full state, but `[verify.forget]` drops part of the state");
     }
     if task.upgrade.is_some() {
-        return refusal(&"the old version of an upgrade may lack the states that it reads");
+        return refusal(&"the old version of an upgrade may lack the states that the bound reads");
     }
     let bound =
         StateBound::new(&name, &task.deployment, task.plain.schema(), task.input_messages()?)?;

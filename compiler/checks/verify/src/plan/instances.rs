@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use evc_base::join_with_and;
 use evc_claims::{Arguments, BOUND_IT, Candidates, Observed, Refused, Samples, instantiate_claim};
 use evc_deployment::Deployment;
 use evc_hir::ty::{Con, TyId};
@@ -110,7 +111,8 @@ impl Instances {
             match candidates.instance_count() {
                 count if count <= most => Ok(candidates),
                 count => Err(Refused::new(format!(
-                    "it has {count} instances to check, and at most {most} are checked"
+                    "the claim has {count} combinations of values for class arguments, but the \
+                     search tries at most {most}"
                 ))),
             }
         };
@@ -341,12 +343,19 @@ impl Instances {
 /// were tried.
 fn explain_untried_values(samples: &Samples) -> String {
     if samples.is_empty() {
-        return format!("it depends on values that occur in no run: {BOUND_IT}");
+        return format!(
+            "the search tries only values that occur in the runs, but the verdict depends on other \
+             values: {BOUND_IT}"
+        );
     }
     let tried = samples.iter().map(|(ty, values)| Sample { ty: ty.clone(), values: *values });
     let tried: Vec<String> = tried.map(|sample| sample.to_string()).collect();
     let occur = if samples.values().sum::<usize>() == 1 { "occurs" } else { "occur" };
-    format!("it depends on values other than {} that {occur}: {BOUND_IT}", tried.join(" and "))
+    format!(
+        "the search tried only {} that {occur} in the runs, but the verdict depends on other \
+         values: {BOUND_IT}",
+        join_with_and(&tried)
+    )
 }
 
 /// Adds a parameter of type `ty` with `value` to `deployment`, and returns its ID.

@@ -7,13 +7,14 @@
 
 use std::collections::BTreeMap;
 
+use evc_base::count_with_noun;
 use evc_claims::{BOUND_IT, Formula, Letter, NEW_COLOUR, Refused, Samples, Seen, Truth};
 use evc_interp::Message;
 use evc_runtime::ordering::tells_liars;
 use evc_runtime::{Loc, Send};
 use evc_search::{
-    BadTransition, Choice, Coverage, Flight, LabelId, Monitor, MonitorState, Network, Progress,
-    State, StateGraph,
+    BadTransition, Choice, Coverage, Flight, LabelId, Limit, Monitor, MonitorState, Network,
+    Progress, State, StateGraph,
 };
 use foldhash::fast::FixedState;
 use indexmap::{IndexMap, IndexSet};
@@ -38,7 +39,8 @@ mod application;
 const PROGRESS_STATES: usize = 256;
 
 /// Why some claims cannot be judged on infinite runs.
-const AGAIN_AND_AGAIN: &str = "it says that something happens infinitely often: use `convergence`";
+const AGAIN_AND_AGAIN: &str = "the verdict depends on whether something happens infinitely often, \
+                               which the search cannot check: use `convergence`";
 
 /// The label of a step after which the run would violate the claim if it ended.
 const OPENS: LabelId = LabelId::new(0);
@@ -221,10 +223,15 @@ impl<'a> Search<'a> {
         let is_due = visited.is_multiple_of(PROGRESS_STATES);
         check_search_limit(&progress, states_max, is_due, meter).map_or(Ok(()), |limit| {
             let has_causes = self.claim.violation.automaton.form.has_causes;
-            let cause =
-                if has_causes { "`before` makes this property" } else { "this property is" };
+            let cause = if has_causes { "`before`" } else { "this property" };
+            let ended = match limit {
+                Limit::States(max) => {
+                    format!("reached its limit of {}", count_with_noun(max, "state"))
+                }
+                other => format!("ended early because {other}"),
+            };
             Err(Refused::new(format!(
-                "{cause} expensive, and {limit}: check it with fewer nodes or messages"
+                "{cause} needs a separate search, which {ended}: use fewer nodes or messages"
             )))
         })
     }
@@ -312,8 +319,9 @@ impl<'a> Search<'a> {
         // A choice that ends all residuals is still possible, which matters for fairness.
         for residual in residuals.iter().chain(residuals.is_empty().then_some(&Formula::FALSE)) {
             let recoloured = automaton.minimise_colours(*residual, &places);
-            let (residual, renaming) = recoloured
-                .ok_or_else(|| Refused::new("it depends on the causal order of too many events"))?;
+            let (residual, renaming) = recoloured.ok_or_else(|| {
+                Refused::new("it depends on the causal order of more events than evc can track")
+            })?;
             let mut state = state.clone();
             state.recolour(network, |colours| renaming.apply(colours));
             let colours = colours.iter().map(|(place, set)| (*place, renaming.apply(*set)));
@@ -357,7 +365,8 @@ impl<'a> Search<'a> {
             self.verdicts.remove(&residual);
             if self.judge_residual(residual)? != verdict {
                 return Err(Refused::new(format!(
-                    "it depends on values that the search found too late: {BOUND_IT}"
+                    "the verdict depends on values that the search found only after it had \
+                     evaluated the claim: {BOUND_IT}"
                 )));
             }
         }

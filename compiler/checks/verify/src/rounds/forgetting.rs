@@ -152,7 +152,10 @@ pub(crate) fn run_forgetting_round(
                 &mut found,
             )? {
                 Evidence::NeedsCauses(reason) => Evidence::Unknown(reason.unwrap_or_else(|| {
-                    Refused::new("it needs the causes of events, which `[verify.forget]` excludes")
+                    Refused::new(
+                        "it needs the causal order of events, which a search with \
+                         `[verify.forget]` does not track",
+                    )
                 })),
                 evidence => evidence,
             };

@@ -22,8 +22,9 @@ use crate::verdicts::evidence::Evidence;
 use crate::verdicts::findings::{Ending, Environment, Role, Searched};
 
 /// Why some claims cannot be violated by runs that end.
-const AFTER_SOME_EVENT: &str =
-    "every finite run satisfies this claim; use `convergence` for what holds from some time on";
+const AFTER_SOME_EVENT: &str = "only an infinite run could violate this claim, and the search \
+                                cannot rule that out: to say that something eventually stays true, \
+                                use `convergence`";
 
 /// Explores the state graph, and looks for a complete run that violates a claim of `round`.
 pub(crate) fn run_liveness_round(

@@ -186,7 +186,8 @@ impl Refinement {
             }
             Verdict::Unshown(_, limit) => {
                 searched.limit = Some(meter.reason(limit));
-                let reason = "some run may violate it, and a limit ended the search for that run";
+                let reason = "the claim may be violated, but the search reached a limit before it \
+                              found a counterexample";
                 Evidence::Unknown(fault.unwrap_or_else(|| Refused::new(reason)))
             }
             Verdict::Violated(run) => {

@@ -312,7 +312,8 @@ impl Safety {
     fn report_unshown(&mut self, violation: Violation, searched: &mut Searched) {
         let claim = self.violated_claim(&violation);
         if let Some((_, evidence)) = searched.claims.iter_mut().find(|(it, _)| Some(*it) == claim) {
-            let reason = "some run may violate it, and a limit ended the search for that run";
+            let reason = "the claim may be violated, but the search reached a limit before it \
+                          found a counterexample";
             *evidence = Evidence::Unknown(Refused::new(reason));
         }
         if let (Violation::Fault(fault), Role::Safety(reduced)) = (violation, &mut searched.role) {

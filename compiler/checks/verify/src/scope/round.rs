@@ -108,7 +108,7 @@ impl fmt::Display for Round {
             Question::Refinement => "refinement or linearizability",
             Question::Safety => "faults and safety properties",
             Question::Liveness => "liveness properties",
-            Question::Convergence => "convergences",
+            Question::Convergence => "convergence properties",
             Question::Causal => "one property, with the causes of events",
             Question::Forgetting => {
                 "faults and properties, without the data that `[verify.forget]` drops"

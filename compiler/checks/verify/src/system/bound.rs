@@ -48,7 +48,7 @@ impl StateBound {
         let hir = &mut changed.analysis.hir;
         let id = hir
             .find_condition(name)
-            .ok_or_else(|| other_error(format!("`{name}` is no condition")))?;
+            .ok_or_else(|| other_error(format!("`{name}` is not a condition")))?;
         hir.properties[id.0 as usize].kind = PropertyKind::MapInvariant;
         let claim = Claim::Property(id);
         let reference = changed.reference().map_err(other_error)?;

@@ -191,8 +191,8 @@ impl Setup<'_> {
             Delays::Any => Ok((to, msg, 0)),
             Delays::Timed if at.start() == at.end() => Ok((to, msg, *at.start())),
             Delays::Timed => Err(other_error(format!(
-                "timed delays cannot be combined with `at = \"{}..{}\"`, because they do not cover \
-                 every time: give the message to `{to}` one time",
+                "timed delays cannot be combined with `at = \"{}..{}\"`, because a timed search \
+                 does not try every moment: set a single time for the message to `{to}`",
                 at.start(),
                 at.end()
             ))),
@@ -207,7 +207,8 @@ fn reject_faulting_boots(nodes: &[(Loc, Option<DifferentialProcess>)], boot: &Me
     for (loc, process) in nodes {
         if let Some(Err(fault)) = process.as_ref().map(|it| it.sends_after(boot.clone())) {
             return Err(other_error(format!(
-                "restarts cannot be searched, because `{loc}` faults when it boots: {fault}"
+                "restarts cannot be searched, because `{loc}` has a run-time error when it boots: \
+                 {fault}"
             )));
         }
     }

@@ -39,14 +39,15 @@ use crate::system::step_log::StepLog;
 use crate::upgrade::{Shadow, Upgrade, Version};
 
 /// Why liveness properties cannot be judged with `[verify.only]`.
-const CUT_SHORT: &str = "it is a liveness property, and `[verify.only]` cuts runs short";
+const CUT_SHORT: &str =
+    "the search cannot check liveness with `[verify.only]`, which cuts runs short";
 
 /// Why liveness properties cannot be judged with a bound and `--promises possible`.
 const BEYOND_THE_BOUND: &str =
     "`--promises possible` needs a run that fulfils the claim, but the bound may exclude that run";
 
 /// Why most reductions are unsound with a bound.
-pub(crate) const READS_EACH_STATE: &str = "the bound reads each state";
+pub(crate) const READS_EACH_STATE: &str = "the bound has to be checked in every state";
 
 /// The supervisor of a verification, and the engines that step its processes.
 #[derive(Clone, Copy)]
@@ -542,7 +543,7 @@ impl<'a> Task<'a> {
         let is_allowed = bounds.options().allow_transactions(bounds.network);
         let has_cuts = !deployment.environment.cuts.is_empty() && bounds.network.waits();
         let obstacles = [
-            (bounds.depth_max.is_some(), "the depth is limited"),
+            (bounds.depth_max.is_some(), "the search has a depth limit"),
             (self.bound.is_some(), READS_EACH_STATE),
             (!is_allowed, "restarts, deadlines or `copies` make the order of steps matter"),
             (has_cuts, "a cut link can lose any message"),

@@ -36,8 +36,8 @@ impl Task<'_> {
         let restricted = self.deployment.only().expect("the task has evaluated these conditions");
         let (header, _) = restricted.iter().find(|(header, _)| headers.contains(header))?;
         Some(Refused::new(format!(
-            "`[verify.only]` keeps nodes from sending some messages `{header}`, which would count as \
-             undelivered: limit the search with a `bound` instead"
+            "`[verify.only]` keeps nodes from sending some `{header}` messages, which would count \
+             as undelivered: limit the search with a `bound` instead"
         )))
     }
 

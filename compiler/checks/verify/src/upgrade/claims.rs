@@ -49,17 +49,20 @@ pub(super) fn silence_obstacle(
         [&[Novelty::Added, Novelty::Altered][..], &[Novelty::Added]].map(dependence);
     let name = &hir[*id].name;
     let difference = match novelty {
-        Novelty::Added => "the old version does not have",
-        Novelty::Altered => "may be defined differently in the old version",
+        Novelty::Added => "does not define it",
+        Novelty::Altered => "may define it differently",
     };
     let need = match always.events {
         0 | 1 if always.is_safe_at_one_event && at_boot.is_safe_at_one_event => return None,
-        SEVERAL.. if *novelty == Novelty::Altered => format!("it relates events of `{name}`"),
+        SEVERAL.. if *novelty == Novelty::Altered => {
+            format!("the claim relates several events of `{name}`")
+        }
         _ if always.is_monotone => return None,
-        _ => format!("it needs old nodes to produce `{name}`"),
+        _ => format!("the claim needs the values of `{name}` at old nodes"),
     };
     Some(Refused::new(format!(
-        "{need}, which {difference}: write the claim in terms of messages that both versions have"
+        "{need}, but the old version {difference}: write the claim in terms of messages that both \
+         versions have"
     )))
 }
 

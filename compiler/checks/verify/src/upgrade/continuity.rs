@@ -35,7 +35,8 @@ impl Cause {
     pub(super) fn explanation(self, name: &str) -> String {
         let problem = match self {
             Self::Moved(node) => format!(
-                "only one of the versions runs `{name}` at `{node}` from the first event to the last"
+                "`{node}` does not run `{name}` in the same way in both versions, so evc cannot \
+                 follow that state across an upgrade"
             ),
             Self::NotKept => format!(
                 "the two versions store `{name}` differently, so an upgrade does not keep its \

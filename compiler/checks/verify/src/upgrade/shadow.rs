@@ -102,7 +102,7 @@ impl Shadow {
             } else if machine.variables()[id.index()] != **value {
                 let name = &variable.names[0].short;
                 return Err(format!(
-                    "the takeover changes `{name}`, and claims can follow that only for a `State` \
+                    "the upgrade changes `{name}`, and claims can follow that only for a `State` \
                      or `Memory` that is used once: give `{name}` a class of its own"
                 ));
             }

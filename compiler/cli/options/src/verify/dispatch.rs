@@ -75,7 +75,7 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
             scenarios = selection.scenarios(deployment, settings);
             Selection::OTHERS_SELECTED
         } else {
-            "scenarios run only for a folder, without `--config`"
+            "scenarios run only when evc verifies a folder without `--config`"
         };
         command.above_verdict = skipped_scenarios(deployment, &scenarios, reason_to_skip);
         for (number, selection) in [selection].into_iter().chain(&scenarios).enumerate() {

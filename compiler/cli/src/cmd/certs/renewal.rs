@@ -62,7 +62,7 @@ pub fn apply_actions(
     let end = Time(now.0 + policy.days * DAY);
     let has = |wanted: Action| actions.iter().any(|(_, action)| *action == wanted);
     let authority = if !has(Action::Create) && !has(Action::Renew) {
-        *told += "all certificates exist; `--renew` renews them before they are due\n";
+        *told += "all certificates exist; `--renew` renews them early\n";
         None
     } else if has(Action::Renew) || files.authority.exists() && !policy.force {
         Some(Authority::load(&files.authority)?)

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use evc_base::count_with_noun;
 use evc_interp::Program;
 use evc_net::journal::history::{Contents, Happened, Logged};
 use evc_net::{DataError, Predecessor, printable};
@@ -63,11 +64,14 @@ pub fn cannot_replay_error(contents: &Contents) -> Failure {
 fn folder_summary(contents: &Contents) -> String {
     let Contents { at, state, writes: (writes, bytes), notices, .. } = contents;
     let state = match state {
-        Some((events, bytes)) => format!("a snapshot after {events} events ({bytes} bytes) and "),
+        Some((events, bytes)) => {
+            format!("a snapshot after {} ({bytes} bytes) and ", count_with_noun(*events, "event"))
+        }
         None => String::new(),
     };
+    let batches = if *writes == 1 { "batch" } else { "batches" };
     let mut text = printable_line(format!(
-        "{at}: the log is intact; it holds {state}{writes} batches of events ({bytes} bytes)"
+        "{at}: the log is intact; it holds {state}{writes} {batches} of events ({bytes} bytes)"
     ));
     text.extend(notices.iter().map(|notice| printable_line(format!("  {notice}"))));
     text

@@ -24,7 +24,8 @@ pub fn trace_of_node(contents: &Contents, reader: &Reader<'_>) -> Outcome<String
     let constructors = evc_driver::constructor_names(&deployment.analysis.hir);
     let is_ambiguous = constructors.iter().any(|name| Payload::constructed(name).is_some());
     if contents.rust_types.is_some() && is_ambiguous {
-        let problem = "evc cannot tell payloads from the constructor `json` or `bytes`";
+        let problem = "evc cannot distinguish payloads from the specification's constructor \
+                       `json` or `bytes`";
         return Err(input_error(format!("`{name}` has no trace: {problem}")));
     }
     let installed = program.at(at).map_err(|fault| input_error(format!("{at}: {fault}")))?;
@@ -69,7 +70,7 @@ fn incomplete_trace_error(name: &str, error: &DataError) -> Failure {
     let unneeded = "restore that file if you can; the node itself does not need it";
     match error {
         DataError::Store(StoreError::Missing { path }) if path.ends_with(FIRST_LOG) => {
-            failure("a stored state has replaced its first events")
+            failure("a snapshot has replaced its first events")
                 .help("to keep all events, start a node with `--history` from its first start on")
         }
         DataError::Store(StoreError::Missing { path }) => {
@@ -90,8 +91,8 @@ pub fn describe_absent_nodes(nodes: &[Contents], reader: &Reader<'_>) -> Outcome
         let has_process = !matches!(program.at(node), Ok(None));
         if has_process && nodes.iter().all(|contents| contents.at != node.name()) {
             text += &format!(
-                "left out: the node `{node}`, because its data are in another folder; give \
-                 `evc sim --replay` its trace, too\n"
+                "left out: the node `{node}`, because its data are in another folder; also pass \
+                 that node's trace to `evc sim --replay`\n"
             );
         }
     }

@@ -263,7 +263,7 @@ impl<'l> Dialogue<'l> {
         let words = typed.text.get(typed.start..typed.end).unwrap_or_default().split_whitespace();
         let words: Vec<&str> = signed.then_some("signed").into_iter().chain(words).collect();
         let seen = self.selected_class()?.receive(msg, &words.join(" "));
-        print(&seen.map_err(|wrong| input_error(format!("{wrong}: the event has no effect")))?)
+        print(&seen.map_err(|wrong| input_error(format!("{wrong}; the event has no effect")))?)
     }
 
     /// Undoes up to `times` events of the selected class, and prints its state.

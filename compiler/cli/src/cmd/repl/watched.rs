@@ -69,7 +69,7 @@ impl Watched {
             1 => "1 event".to_owned(),
             count => format!("{count} events"),
         };
-        format!("{count} at {}\n{}", self.loc, shown::format_states(&self.hir, states))
+        format!("{count} at location `{}`\n{}", self.loc, shown::format_states(&self.hir, states))
     }
 
     /// Lists the events so far, one per line, each with the values that the class produced.

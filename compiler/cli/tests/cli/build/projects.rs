@@ -40,7 +40,10 @@ fn a_new_project_can_be_simulated() {
     );
     let verdict = inside(&["verify", "."]);
     assert!(verdict.contains("\nverified: in every state, even if messages are"), "{verdict}");
-    assert!(verdict.ends_with("`same_sum` violated\n\npassed: all 2 verifications\n"), "{verdict}");
+    assert!(
+        verdict.ends_with("`same_sum` is violated\n\npassed: all 2 verifications\n"),
+        "{verdict}"
+    );
     assert_eq!(inside(&["fmt", "--check", "my-protocol.evml"]), "");
     // At this point, `build.rs` changes nothing.
     let module = fs::read_to_string(project.join("src/spec.rs")).expect("it is written");

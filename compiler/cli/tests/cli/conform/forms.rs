@@ -211,23 +211,23 @@ fn what_cannot_be_read_is_named() {
         == text: Some(1)
         error: no line of the log describes an event or state of the specification
                a.log:1: 12:00 the primary has started
-          help: no line is JSON or logfmt: describe plain text with `pattern` in a mapping
+          help: no line is JSON or logfmt; to read plain text, set `pattern` to a regular expression in a mapping (`--map`)
         == unsigned: Some(1)
-        error: a.log:1: the member `amount`: expected an integer that fits 64 bits with a sign, found 18091059109996920133
+        error: a.log:1: the value of `amount`: expected an integer that fits 64 bits with a sign, found 18091059109996920133
         == used NaN: Some(1)
-        error: a.log:1: the member `amount`: expected an integer, found "NaN"
+        error: a.log:1: the value of `amount`: expected an integer, found "NaN"
         == cut before another: Some(1)
-        error: a.log:1: this line ends within its JSON object
+        error: a.log:1: this line ends in the middle of its JSON object
         == cut at the end: Some(0)
         counter: the log matches a run of the specification; 1 line explained by 3 events of 2 nodes
         1 message sent but never received; no unlogged event was inferred
         left out: the last line of `a.log`, because it seems to be cut off
-        note: a.log:2: this line ends within its JSON object; it is the last one, and is ignored
+        note: a.log:2: this line ends in the middle of its JSON object; evc ignores this line, because it is the last of its file
         == damaged: Some(1)
         error: `a.log` is compressed with gzip, and damaged: incomplete deflate stream
-          help: `gzip -dc` writes the part that is whole
+          help: `gzip -dc` extracts the undamaged part
         == unmatched: Some(1)
-        error: a.log:2: this line has `got entry`, but no `pattern` of the mapping matches it
+        error: a.log:2: this line mentions `got entry`, but no `pattern` of the mapping matches it
         == no group: Some(1)
         error[EV0401]: this regular expression has no named group
           ┌─ map.toml:1:12
@@ -238,8 +238,8 @@ fn what_cannot_be_read_is_named() {
           │
         == skipped: Some(0)
         counter: the log matches a run of the specification; 1 line explained by 3 events of 2 nodes; 4 skipped, such as a.log:1
-          a.log:1 and 1 more like it were skipped, because evc found no key that identifies an event or state
-          a.log:3 and 1 more like it were skipped, because the mapping has no entry for `gc`
+          a.log:1 and 1 similar line were skipped, because evc found no key that identifies an event or state
+          a.log:3 and 1 similar line were skipped, because the mapping has no entry for `gc`
         1 message sent but never received; no unlogged event was inferred
         left out: 4 lines, because evc has found no event or state there
     "#]].assert_eq(&said.concat());

@@ -54,7 +54,7 @@ fn files_may_be_named_like_their_nodes_and_saved_anyhow() {
     let ended = sketch.run("conform b.log log");
     assert_eq!(ended.status, Some(0));
     expect![[r#"
-        note: b.log:4: this line ends within its JSON object; it is the last one, and is ignored
+        note: b.log:4: this line ends in the middle of its JSON object; evc ignores this line, because it is the last of its file
         s: the log matches a run of the specification; 2 lines explained by 2 events of 2 nodes; 1 skipped, such as b.log:1
           b.log:1 was skipped, because evc found no key that identifies an event or state
         0 messages sent but never received; no unlogged event was inferred
@@ -129,7 +129,7 @@ fn a_growing_file_is_followed_up_to_a_line_that_does_not_fit() {
     expect![[r#"
         log:4: no run of the specification `s` explains this line
           the log:            b sends sum 3
-          the specification:  b sends nothing more at this event, and none of its actions sends this message
+          the specification:  b has nothing left to send, and none of its actions sends this message
           the latest event of b (line 2): it receives pass 3 from a
           the state of b since line 2:
             Sum = {total := 3; count := 1}
@@ -163,7 +163,7 @@ fn half_a_last_line_of_a_pipe_is_ignored() {
     let ended = end_of(&mut sketch.command("conform - --follow"), log.as_bytes());
     assert_eq!(ended.status, Some(0));
     expect![[r#"
-        note: -:2: this line ends within its JSON object; it is the last one, and is ignored
+        note: -:2: this line ends in the middle of its JSON object; evc ignores this line, because it is the last of its file
         s: the log matches a run of the specification; 1 line explained
         left out: the last line of `-`, because it seems to be cut off
         left out: the claims of the specification, because `--follow` is given
@@ -196,7 +196,7 @@ fn a_refusal_says_that_its_message_may_be_forgotten() {
     let followed = end_of(&mut sketch.command("conform - --follow"), log.as_bytes());
     assert!(followed.out.starts_with("-:8002: found no run"), "{}", followed.out);
     assert_eq!(followed.status, Some(3));
-    assert!(followed.out.contains("has forgotten"), "{}", followed.out);
+    assert!(followed.out.contains("discards old alternatives"), "{}", followed.out);
     let whole = end_of(&mut sketch.command("conform - --no-claims"), log.as_bytes());
     assert_eq!(whole.status, Some(0));
 }

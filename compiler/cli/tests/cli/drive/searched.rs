@@ -47,14 +47,14 @@ impl Latch {
 #[test]
 fn a_right_program_takes_all_steps() {
     expect![[r#"
-        questions that the program answered: 18 delivering `get`, 26 delivering `set`, 10 restarting the node
-        s: the program matches the specification of a in 4 local transitions (all that were searched), in 6 steps after another path to the same state, and in 10 after a restart
+        the program answered 18 deliveries of `get`, 26 deliveries of `set` and 10 restarts
+        s: the program matches the specification of a in 4 local transitions (all that were searched), in 6 steps from a state reached by another path, and in 10 steps after a restart
         [status 0]
     "#]].assert_eq(&RIGHT.report("searched-right"));
     expect![[r#"
-        questions that the program answered: 18 delivering `get`, 26 delivering `set`, 10 restarting the node
-        left out: the state `Latch`, because the program's answers omit all or part of their member `state`
-        s: the program matches the specification of a in 4 local transitions (all that were searched), in 6 steps after another path to the same state, and in 10 after a restart
+        the program answered 18 deliveries of `get`, 26 deliveries of `set` and 10 restarts
+        left out: the state `Latch`, because the program's answers do not report the whole value under the key `state`
+        s: the program matches the specification of a in 4 local transitions (all that were searched), in 6 steps from a state reached by another path, and in 10 steps after a restart
         [status 0]
     "#]].assert_eq(&Latch { state: "", ..RIGHT }.report("searched-unshown"));
 }

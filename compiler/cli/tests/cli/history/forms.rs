@@ -53,7 +53,7 @@ fn both_entries_of_a_call_count() {
         -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; initial value nil
         [Some(0)]
         error: -:2: expected the value `3` from the invocation on line 1, found `4`
-          help: write the value that took effect in both the invocation and its `:ok`
+          help: in both the invocation and its `:ok`, write the value that took effect
         [Some(1)]
         error: -:1: this call has `[VERSION VALUE]`, but evc cannot check versioned values
           help: remove the versions to check only the values
@@ -348,10 +348,10 @@ fn an_acknowledgement_is_no_value() {
         -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; initial value nil
         [Some(0)]
         error: -:2: expected the value `[nil 2]` from the invocation on line 1, found `false`
-          help: write the value that took effect in both the invocation and its `:ok`
+          help: in both the invocation and its `:ok`, write the value that took effect
         [Some(1)]
         error: -:2: expected the value `"a"` from the invocation on line 1, found `""`
-          help: write the value that took effect in both the invocation and its `:ok`
+          help: in both the invocation and its `:ok`, write the value that took effect
         [Some(1)]
     "#]]
     .assert_eq(&all.concat());
@@ -453,7 +453,7 @@ fn a_violation_is_found_among_many_clients() {
           process 2   write 0     line 31                  ├┄┄┄┄┄┄┄
           process 4   cas 4 to 2  line 32                    ├┄┄┄┄┄
           process 19  write 2     line 39                      ├┄┄┄
-          No initial value would explain these calls. The violation remains even if any of the other calls (drawn dashed; 3 more not shown) take effect.
+          No initial value would explain these calls. Dashed calls have an unknown outcome (3 more not shown); the violation remains whether or not they take effect.
         [Some(1)]
     "#]].assert_eq(&register(&lines.join("\n")));
 }

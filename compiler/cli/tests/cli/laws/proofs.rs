@@ -80,12 +80,12 @@ impl Simulation<'_> {
         }
         match &*assumption.to_string() {
             "that internal messages go only to nodes" => !self.tells_clients(),
-            "for `refines`, that there is one node" => {
+            "that there is only one node (for `refines`)" => {
                 self.deployment.config.internal().count() == 1
             }
             // No configuration lists a location twice.
-            "that no parameter lists a location twice"
-            | "that no parameter lists a value twice" => true,
+            "that no location is listed twice in a parameter"
+            | "that no value is listed twice in a parameter" => true,
             other => panic!("the proof assumes {other}"),
         }
     }

@@ -57,11 +57,19 @@ fn machine(transition: &str) -> String {
     ended.out
 }
 
-/// The value of a reason as it is printed.
+/// Whether all reasons of a step are right, as in `` `s > 0` and `s = n` are true ``.
+fn are_right(reasons: &str, s: i64, n: i64) -> bool {
+    let (conditions, ending) = reasons.rsplit_once('`').expect("conditions are quoted");
+    let said = match ending {
+        " is true" | " are true" => true,
+        " is false" => false,
+        _ => panic!("`{reasons}` names no truth value"),
+    };
+    conditions.split('`').skip(1).step_by(2).all(|condition| holds(condition, s, n) == said)
+}
+
+/// The value of a condition as it is printed.
 fn holds(reason: &str, s: i64, n: i64) -> bool {
-    if let Some(negated) = reason.strip_prefix("not ") {
-        return !holds(negated, s, n);
-    }
     if let Some(inner) = reason.strip_prefix('(').and_then(|rest| rest.strip_suffix(')')) {
         return holds(inner, s, n);
     }
@@ -83,14 +91,11 @@ fn every_reason_is_true() {
                 if let Some(value) = line.strip_prefix("  S ") {
                     s = value.parse().expect("the state is a number");
                 }
-                changes |= line.starts_with("  put") && !line.contains(&format!("-> {s}"));
+                changes |= line.starts_with("  put") && !line.contains(&format!("-> state {s}"));
                 let Some((step, reasons)) = line.split_once(", because ") else { continue };
                 let n = step.split_whitespace().nth(1).and_then(|n| n.parse().ok());
                 let n = n.expect("the message is a number");
-                assert!(
-                    reasons.split(", ").all(|it| holds(it, s, n)),
-                    "{transition}: {line}\n{text}"
-                );
+                assert!(are_right(reasons, s, n), "{transition}: {line}\n{text}");
                 count += 1;
             }
             // Without a change of the state, there is nothing to explain.
@@ -102,6 +107,12 @@ fn every_reason_is_true() {
 #[test]
 fn a_branch_that_leaves_the_state_as_it_is_has_its_own_reason() {
     let text = machine("if s > 0 then s else n");
-    assert!(text.contains("put 2  -> 2, because not s > 0\n         sends told 0"), "{text}");
-    assert!(text.contains("put 2  -> 1, because s > 0\n         sends told 1"), "{text}");
+    assert!(
+        text.contains("put 2  -> state 2, because `s > 0` is false\n         sends told 0"),
+        "{text}"
+    );
+    assert!(
+        text.contains("put 2  -> state 1, because `s > 0` is true\n         sends told 1"),
+        "{text}"
+    );
 }

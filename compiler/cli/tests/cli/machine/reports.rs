@@ -48,14 +48,14 @@ fn the_text_says_what_has_happened_and_what_is_missing() {
         T/2/F/0/F/F/F
           put received, votes received 2, commits received 0
           false: vote sent, commit sent, could choose, has chosen
-          waits for 1 × vote to send vote, commit; 2 × commit to send vote, commit and finish; 1 × free to
-            send vote, commit, occupied
+          waits for 1 × vote, then sends vote, commit; or for 2 × commit, then sends vote, commit and
+            finishes; or for 1 × free, then sends vote, commit, occupied
 
-          vote    -> T/3/T/0/T/F/F, because enough, joins, commits
+          vote    -> state T/3/T/0/T/F/F, because `enough`, `joins` and `commits` are true
                   sends vote to b, c, d
                   sends commit to b, c, d
-          commit  -> T/2/F/1/F/F/F, because not finishes
-          free    -> T/2/T/0/T/T/T, because chooses, commits
+          commit  -> state T/2/F/1/F/F/F, because `finishes` is false
+          free    -> state T/2/T/0/T/T/T, because `chooses` and `commits` are true
                   sends vote to b, c, d
                   sends commit to b, c, d
                   sends occupied a to others"#]]

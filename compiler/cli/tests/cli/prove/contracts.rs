@@ -41,9 +41,9 @@ fn a_lemma_that_is_tried_alone_is_no_proof_for_programs() {
     let json = files.text("prove p.proof --only one_vote --alone --json", 3);
     assert!(json.contains(r#""kind":"lemma","verdict":"not proved""#), "{json}");
     expect![[r#"
-        method: path by path, because the proof uses `lies` at p.proof:15:53
+        method: path by path (symbolic execution), because the proof uses the keyword `lies` at p.proof:15:53
         lemma one_vote: proved, assuming the other lemmas
-        left out: 1 lemma, because no proof was found
+        left out: the lemma `one_vote`, because `--alone` assumes the other lemmas without proof
         left out: the claim `agreement`, because `--check` selects something else
         not proved: `--alone` assumes the other lemmas; run without it to prove them too
     "#]]
@@ -59,14 +59,14 @@ fn the_first_failure_ends_a_proof_and_leaves_its_query() {
     let files = four_fifths("failure");
     plant_mistake(&files);
     expect![[r#"
-        compiled correctly: proved, for the interpreter and generated Rust
-        method: path by path, because the proof uses `lies` at p.proof:15:53
-        lemma rounds_rise: not proved: the solver cannot show it on `propose`
-          note: on this path, the test at p.evml:111:6 holds
-          help: if it is true, add the missing fact as a lemma to `p.proof`, or add a hint with `have`; `--check rounds_rise --alone` tries only this lemma
-        guarantee agreement: not proved: it may need `rounds_rise`, which is not proved
-        left out: the claim `agreement`, because no proof was found
-        left out: 1 lemma, because no proof was found
+        compiled correctly: proved, for the automata that evc gives to the interpreter and the Rust generator
+        method: path by path (symbolic execution), because the proof uses the keyword `lies` at p.proof:15:53
+        lemma rounds_rise: not proved: the solver cannot show it for a step that handles `propose`
+          note: on this path, the condition at p.evml:111:6 is true
+          help: if the lemma is true, add the missing fact as a lemma to `p.proof`, or add a hint with `have`; `--check rounds_rise --alone` tries only this lemma
+        guarantee agreement: not proved: its proof may depend on `rounds_rise`, which is not proved
+        left out: the claim `agreement`, because the proof attempt did not succeed
+        left out: the lemma `rounds_rise`, because the proof attempt did not succeed
         not proved: 1 of 1 lemma and 1 of 1 claim
     "#]]
     .assert_eq(&files.text("prove p.evml --query p.smt2", 3));

@@ -83,21 +83,21 @@ fn a_false_lemma_gets_a_run_that_the_simulator_repeats() {
     let Ended { status, out, .. } = without_solver(&files, "prove p.evml");
     assert_eq!(status, Some(3));
     expect![[r#"
-        method: path by path, because the proof uses `ghost` at p.proof:2:23
+        method: path by path (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
         lemma ghosts: not proved: it is false after event 0 of a run
           note: `n` is 3
           help: `evc sim p.evml --config p.toml --schedule timed --seed 0 --steps 1` repeats the run
 
         adder: timed schedule, seed 0, 1 event
-        violates lemma ghosts
+        violates lemma `ghosts`
 
                                a       b
         ghosts 0   o─ add 3 ──>│       │
                                a       b
 
-        guarantee natural: not proved: it may need `ghosts`, which is not proved
-        left out: the claim `natural`, because no proof was found
-        left out: 1 lemma, because no proof was found
+        guarantee natural: not proved: its proof may depend on `ghosts`, which is not proved
+        left out: the claim `natural`, because the proof attempt did not succeed
+        left out: the lemma `ghosts`, because the proof attempt did not succeed
         not proved: 1 of 1 lemma and 1 of 1 claim
     "#]]
     .assert_eq(&out);
@@ -148,25 +148,25 @@ fn each_form_of_lemma_is_checked_on_runs() {
         ("Read l n => n >= 0", "Read l n => n < 3"),
     ];
     expect![[r#"
-        method: path by path, because the proof uses `ghost` at p.proof:2:23
+        method: path by path (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
         lemma growing: not proved: it is false in its hint, in event 0 of a run
           note: `old` is 0
-        method: path by path, because the proof uses `ghost` at p.proof:2:23
+        method: path by path (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
         lemma summing: not proved: it is false in the loop of `sum`, in event 0 of a run
           note: the state is 3
-        method: path by path, because the proof uses `ghost` at p.proof:2:23
+        method: path by path (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
         lemma summed: not proved: it is false before any event
           note: `n` is 3
           note: the parameters are those of `p.toml`
-        method: path by path, because the proof uses `ghost` at p.proof:2:23
+        method: path by path (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
         lemma state: not proved: it is false before any event
           note: the node is a
           note: the parameters are those of `p.toml`
-        method: path by path, because the proof uses `ghost` at p.proof:2:23
+        method: path by path (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
         lemma sent: not proved: it is false after event 0 of a run
           note: `l` is b
           note: `n` is 3
-        method: path by path, because the proof uses `ghost` at p.proof:2:23
+        method: path by path (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
         lemma read: not proved: it is false after event 1 of a run
           note: `l` is b
           note: `n` is 3
@@ -308,7 +308,7 @@ fn a_plain_proof_can_be_tried_in_parts() {
     files.edit("proof", "guarantee votes_remembered one_vote", "guarantee one_vote");
     expect![[r#"
         lemma elected_by_majority: proved, assuming the other lemmas
-        left out: 1 lemma, because no proof was found
+        left out: the lemma `elected_by_majority`, because `--alone` assumes the other lemmas without proof
         left out: the claims `terms_positive`, `terms_grow`, `votes_stand`, `terms_begin`, `asked`, `election_safety` and `leaders_lead`, because `--check` selects something else
         not proved: `--alone` assumes the other lemmas; run without it to prove them too
         so far: no lemma was found false in 12 runs
@@ -319,18 +319,18 @@ fn a_plain_proof_can_be_tried_in_parts() {
         files.text("prove p.evml --check election_safety --first --progress --query p.smt2", 3);
     let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with(' '));
     expect![[r#"
-        compiled correctly: proved, for the interpreter, generated Rust and the prover
+        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
         lemma one_vote: not proved: this step may break it
-        lemma voters_voted: not proved: it may need `one_vote`, which is not proved
-        lemma elected_by_majority: not proved: it may need `one_vote`, which is not proved
-        lemma elected_once: not proved: it may need `one_vote`, which is not proved
-        guarantee election_safety: not proved: it may need `one_vote`, which is not proved
-        left out: the claim `election_safety`, because no proof was found
-        left out: 4 lemmas, because no proof was found
+        lemma voters_voted: not proved: its proof may depend on `one_vote`, which is not proved
+        lemma elected_by_majority: not proved: its proof may depend on `one_vote`, which is not proved
+        lemma elected_once: not proved: its proof may depend on `one_vote`, which is not proved
+        guarantee election_safety: not proved: its proof may depend on `one_vote`, which is not proved
+        left out: the claim `election_safety`, because the proof attempt did not succeed
+        left out: the lemmas `one_vote`, `voters_voted`, `elected_by_majority` and `elected_once`, because the proof attempt did not succeed
         left out: the claims `terms_positive`, `terms_grow`, `votes_stand`, `terms_begin`, `asked` and `leaders_lead`, because `--check` selects something else
         not proved: 4 of 4 lemmas and 1 of 1 claim
-        so far: no runs were simulated: that needs a lemma that can be checked on a run, and a configuration that sets all parameters, including those of the proof
-        so far: lemma one_vote: the solver cannot show it on `ballot`
+        so far: no runs were simulated: evc needs a lemma that it can check on a run, and a configuration that sets all parameters, including those of the proof
+        so far: lemma one_vote: the solver cannot show it for a step that handles `ballot`
     "#]]
     .assert_eq(&lines.map(|line| line.to_owned() + "\n").collect::<String>());
     assert!(files.read("smt2").contains("(assert "));
@@ -379,19 +379,19 @@ guarantee few signs first rigid\n",
     };
     expect![[r#"
         lemma few: proved, assuming the other lemmas
-        left out: 1 lemma, because no proof was found
+        left out: the lemma `few`, because `--alone` assumes the other lemmas without proof
         left out: the claim `natural`, because `--check` selects something else
         not proved: `--alone` assumes the other lemmas; run without it to prove them too
         lemma rigid: not proved: no step changes it, and the solver cannot derive it from the earlier lemmas
           help: if it is true, add intermediate lemmas to `p.proof`
-        left out: 1 lemma, because no proof was found
+        left out: the lemma `rigid`, because the proof attempt did not succeed
         left out: the claim `natural`, because `--check` selects something else
         lemma signs: not evaluated: p.proof:5:36: only a proof with `was-signed` can use `sign` outside a class
-        left out: 1 lemma, because no proof was found
+        left out: the lemma `signs`, because the proof attempt did not succeed
         left out: the claim `natural`, because `--check` selects something else
         lemma first: not proved: it may be false before any event
           note: the solver knows only which elements a computed list has, and little about the size of a map; a path-by-path proof knows more (see `evc doc contracts`)
-        left out: 1 lemma, because no proof was found
+        left out: the lemma `first`, because the proof attempt did not succeed
         left out: the claim `natural`, because `--check` selects something else
     "#]].assert_eq(&["few", "rigid", "signs", "first"].map(verdict).concat());
 }

@@ -69,7 +69,7 @@ fn a_failed_step_shows_the_messages_that_were_received() {
     files.write("evml", RECEIPTS);
     files.write("proof", "let rank = ranking answered {answer'send client ()} ;;");
     expect![[r#"
-        compiled correctly: proved, for the interpreter, generated Rust and the prover
+        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
         guarantee answered: not proved: this step may break it
 
                     p1
@@ -81,13 +81,13 @@ fn a_failed_step_shows_the_messages_that_were_received() {
 
           Here `client` is p2, `location e1` is p1.
           help: if the state before this step is unreachable, rule it out with a lemma in `p.proof`
-          note: the promised event may then not have happened, although no message of the ranking is pending (each is unsent, or an equal one has already arrived)
-        left out: the claim `answered`, because no proof was found
+          note: until the promised event happens, some message of the ranking must be in flight, but here there may be none (copies of a message that has already arrived do not count)
+        left out: the claim `answered`, because the proof attempt did not succeed
         left out: the claim `once`, because `--check` selects something else
         not proved
     "#]].assert_eq(&files.text("prove p.evml --first --check answered", 3));
     expect![[r#"
-        compiled correctly: proved, for the interpreter, generated Rust and the prover
+        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
         guarantee once: not proved: this step may break it
 
                     p1
@@ -100,7 +100,7 @@ fn a_failed_step_shows_the_messages_that_were_received() {
 
           Here `client` is p1, `location e1` is p1, `location e2` is p1.
           help: if the state before this step is unreachable, rule it out with a lemma in `p.proof`
-        left out: the claim `once`, because no proof was found
+        left out: the claim `once`, because the proof attempt did not succeed
         left out: the claim `answered`, because `--check` selects something else
         not proved
     "#]]

@@ -59,7 +59,7 @@ fn an_included_lemma_is_proved_for_the_whole_system() {
     files.edit("evml", "slf 5", "slf 0");
     expect![[r#"
         lemma relay_passed: not proved: this step may break it
-        lemma relay_positive: not proved: it may need `relay_passed`, which is not proved
+        lemma relay_positive: not proved: its proof may depend on `relay_passed`, which is not proved
     "#]]
     .assert_eq(&lemmas(&files.text("prove p.evml", 3)));
 }

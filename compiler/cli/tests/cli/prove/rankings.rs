@@ -40,11 +40,11 @@ fn a_ranking_prints_its_assumptions_and_its_errors() {
     files.write("toml", CONFIGURATION);
     files.write("proof", RANK);
     expect![[r#"
-        compiled correctly: proved, for the interpreter, generated Rust and the prover
+        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
         guarantee told: proved, assuming `fair delivery`
-        links: messages may be delayed, reordered or duplicated; only `input` messages come from outside
+        links: messages may be delayed, reordered or duplicated; only `input` messages come from outside the system
         nodes: no node is Byzantine or loses its state
-        assumed: `fair delivery`: each message arrives, no node crashes or stops, and no function of the configuration faults; and that internal messages go only to nodes
+        assumed: `fair delivery` (each message arrives, no node crashes or stops, and no function defined in the configuration has a run-time error); that internal messages go only to nodes
         cross-check: a short search with `p.toml` finds no violation of a proved claim
         proved, for any number of processes
     "#]].assert_eq(&files.text("prove p.evml", 0));
@@ -52,7 +52,7 @@ fn a_ranking_prints_its_assumptions_and_its_errors() {
     for failure in ["drop = 1", "stops = 1"] {
         files.write("toml", &format!("{CONFIGURATION}[verify]\n{failure}\n"));
         let text = files.text("prove p.evml", 1);
-        assert!(text.contains("an assumption of the proof: `fair delivery`"), "{text}");
+        assert!(text.contains("which breaks the assumption `fair delivery`"), "{text}");
     }
 
     files.write("proof", &format!("{RANK}let other = ranking told {{}} ;;"));
@@ -115,36 +115,36 @@ fn the_trial_tests_that_no_step_faults() {
     }
     let files = counter("ranking with faults");
     expect![[r#"
-        compiled correctly: proved, for the interpreter, generated Rust and the prover
+        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
         invariant natural: proved
-        guarantee answered: proved, assuming `fair delivery`, `no faults`
-        links: messages may be delayed, reordered or duplicated; only `input` messages come from outside
+        guarantee answered: proved, assuming `fair delivery` and `no faults`
+        links: messages may be delayed, reordered or duplicated; only `input` messages come from outside the system
         nodes: no node is Byzantine or loses its state
         the proofs of all claims except `answered` also allow lost messages, stopped nodes and run-time errors
-        assumed: `fair delivery`: each message arrives, no node crashes or stops, and no function of the configuration faults; and `no faults`: no step has a run-time error, such as an overflow
-        cross-check: a short search with `p.toml` finds no fault, and no violation of a proved claim
+        assumed: `fair delivery` (each message arrives, no node crashes or stops, and no function defined in the configuration has a run-time error); `no faults` (no step has a run-time error, such as an overflow)
+        cross-check: a short search with `p.toml` finds no run-time error and no violation of a proved claim
         proved, for any number of processes
     "#]].assert_eq(&files.text("prove p.evml", 0));
     let json = files.text("prove p.evml --json", 0);
     assert!(json.contains(r#""assumptions":["fair delivery","no faults"]"#), "{json}");
-    assert!(json.contains("`no faults`: no step has a run-time error"), "{json}");
+    assert!(json.contains("`no faults` (no step has a run-time error"), "{json}");
 
     // This fault does not keep the answer from arriving.
     files.edit("toml", "value = \"2\"", "value = \"0\"");
     expect![[r#"
-        compiled correctly: proved, for the interpreter, generated Rust and the prover
+        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
         invariant natural: proved
-        guarantee answered: not proved: its proof assumes `no faults`, but the run below has a fault
-        links: messages may be delayed, reordered or duplicated; only `input` messages come from outside
+        guarantee answered: not proved: its proof assumes `no faults`, but the run below has a run-time error
+        links: messages may be delayed, reordered or duplicated; only `input` messages come from outside the system
         nodes: no node is Byzantine or loses its state
         the proofs of all claims except `answered` also allow lost messages, stopped nodes and run-time errors
-        assumed: `fair delivery`: each message arrives, no node crashes or stops, and no function of the configuration faults; and `no faults`: no step has a run-time error, such as an overflow
-        cross-check: a short search with `p.toml` finds a fault
+        assumed: `fair delivery` (each message arrives, no node crashes or stops, and no function defined in the configuration has a run-time error); `no faults` (no step has a run-time error, such as an overflow)
+        cross-check: a short search with `p.toml` finds a run-time error
 
-        p: 3 states, 3 transitions, depth 2; analysing each node alone took 4 steps
+        p: 3 states, 3 transitions, depth 2; a preliminary analysis of each node alone took 4 steps
         links: messages may be delayed, reordered or lost; no message is duplicated
         nodes: `a` may stop for good, or restart any number of times without losing state
-        no property was checked: the search was only for faults
+        no property was checked: the search looked only for run-time errors
 
         p: shortest schedule, 2 events
 
@@ -157,7 +157,7 @@ fn the_trial_tests_that_no_step_faults() {
         1  a receives split 0
               fault: p.evml:10:44: division by zero
 
-        The last step of this run faults in event 1 at a: p.evml:10:44: division by zero. No shorter run has a fault.
+        This run ends with a run-time error in event 1 at a: p.evml:10:44: division by zero. No shorter run has a run-time error.
 
         violated
     "#]].assert_eq(&files.text("prove p.evml", 1));
@@ -165,7 +165,7 @@ fn the_trial_tests_that_no_step_faults() {
 
     // The trial also looks for faults if it can check no claim.
     files.edit("evml", "guarantee answered\n", "");
-    assert!(files.text("prove p.evml --check answered", 1).contains("finds a fault"));
+    assert!(files.text("prove p.evml --check answered", 1).contains("finds a run-time error"));
 
     // The receipt of `tell` does not return, so the claim is false.
     let spin = r"(\slf. \(). letrec spin l = if l = peer then spin l else {} in spin slf)";
@@ -173,7 +173,8 @@ fn the_trial_tests_that_no_step_faults() {
     files.write("toml", CONFIGURATION);
     files.write("proof", RANK);
     let text = files.text("prove p.evml", 1);
-    let verdict = "told: violated: the run below breaks an assumption of the proof: `no faults`";
+    let verdict = "told: violated: the proof does not cover the run below, which breaks the \
+                   assumption `no faults`";
     assert!(text.contains(verdict), "{text}");
 }
 

@@ -79,7 +79,7 @@ fn check_given_up(name: &str, line: &str, reason: &str) {
 
 #[test]
 fn a_time_limit_ends_the_solver() {
-    check_given_up("time", "prove p.evml --time 1", "the limit of 1 second was reached");
+    check_given_up("time", "prove p.evml --time 1", "the time limit of 1 second was reached");
 }
 
 #[test]

@@ -40,7 +40,7 @@ fn check(examples: &[&str]) {
         let search = out.lines().find(|line| line.starts_with("cross-check: ")).expect(&out);
         // The claims of ping-pong are in its proof file, and a search checks no such ranked claim.
         let result = if *example == "ping-pong/ping-pong" {
-            "finds no fault, and can check no proved claim"
+            "finds no run-time error, but cannot check any proved claim"
         } else {
             "finds no violation of a proved claim"
         };

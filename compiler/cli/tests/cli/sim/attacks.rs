@@ -126,20 +126,20 @@ fn two_thirds_stays_undecided_with_any_delays() {
     for (delay, least_ms, most_ms) in [("1..20", 1, 20), ("1", 1, 1), ("10..11", 10, 11)] {
         let text =
             case.attack(&format!("termination --steps 2000 --delay {delay} --trace TRACE"), 0);
-        assert!(text.starts_with("attack on termination: open for 2000 steps"), "{text}");
+        assert!(text.starts_with("attack on `termination`: open for 2000 steps"), "{text}");
         let events = case.events();
         assert_eq!(events.len(), 2000);
         assert!(!events.iter().any(|event| is_called(event, "decision")));
         assert_delays(&events, least_ms, most_ms);
     }
     expect![[r#"
-        attack on termination: open for 20000 steps
+        attack on `termination`: open for 20000 steps: the claim is still unfulfilled when a limit ends the run
           the longest wait of a message is 16 steps
           the attack repeats itself after 20 steps
     "#]]
     .assert_eq(&case.attack("termination --schedule fifo --steps 20000", 0));
     expect![[r#"
-        attack on termination: open for 2000 steps and 100 ms
+        attack on `termination`: open for 2000 steps and 100 ms: the claim is still unfulfilled when a limit ends the run
           the longest wait of a message is 1 ms
           the attack repeats itself after 40 steps
     "#]]
@@ -184,7 +184,7 @@ fn paxos_stays_undecided_without_a_clock() {
         let case = Case::new(name, PAXOS, edits);
         let text = case.attack("termination --schedule fifo --steps 5000 --trace TRACE", 0);
         expect![[r#"
-            attack on termination: open for 5000 steps
+            attack on `termination`: open for 5000 steps: the claim is still unfulfilled when a limit ends the run
               the longest wait of a message is 126 steps
               the attack repeats itself after 238 steps
         "#]]
@@ -197,8 +197,8 @@ fn paxos_stays_undecided_without_a_clock() {
 fn paxos_bears_delays_below_its_patience() {
     let case = Case::new("patient", PAXOS, &[PATIENT]);
     expect![[r#"
-        attack on termination: failed: the claim is fulfilled after 36 steps and 61 ms by `decision (1, 10)`
-          the attacker stops interfering: it reaches a state in which every next message settles the outcome
+        attack on `termination`: fulfilled despite the attack: `decision (1, 10)` fulfils the claim after 36 steps and 61 ms
+          the attacker stops interfering: the run reaches a state in which each possible next message decides the outcome
             `propose` from r1 to l1 leads to `decision (1, 10)`
             `propose` from r2 to l1 leads to `decision (2, 10)`
     "#]]
@@ -211,7 +211,7 @@ fn paxos_bears_delays_below_its_patience() {
 fn paxos_does_not_bear_four_times_its_patience() {
     let case = Case::new("impatient", PAXOS, &[PATIENT]);
     let text = case.attack("termination --delay 1..200 --steps 700 --trace TRACE", 0);
-    assert!(text.starts_with("attack on termination: open for 700 steps"), "{text}");
+    assert!(text.starts_with("attack on `termination`: open for 700 steps"), "{text}");
     assert_delays(&case.events(), 1, 200);
     assert!(case.ballots() >= 3, "{}", case.ballots());
 }
@@ -221,7 +221,7 @@ fn paxos_does_not_bear_four_times_its_patience() {
 fn aneris_stays_undecided_without_a_handover() {
     let case = Case::new("no handover", ANERIS, &[("limit = \"4\"", "limit = \"1000000\"")]);
     expect![[r#"
-        attack on termination: open for 1279 steps and 60 ms
+        attack on `termination`: open for 1279 steps and 60 ms: the claim is still unfulfilled when a limit ends the run
           the longest wait of a message is 1 ms
           the attack repeats itself after 40 steps
     "#]]
@@ -263,35 +263,35 @@ fn aneris_sends_no_message_of_the_handover_without_an_attack() {
 fn the_attacker_gives_up_and_says_why() {
     let first = Case::deciding("first", 0, &[("choose", "10"), ("choose", "20")]);
     expect![[r#"
-        attack on decided: failed: the claim is fulfilled after 6 steps and 0 ms by `decision 10`
-          the attacker stops interfering: it reaches a state in which every next message settles the outcome
+        attack on `decided`: fulfilled despite the attack: `decision 10` fulfils the claim after 6 steps and 0 ms
+          the attacker stops interfering: the run reaches a state in which each possible next message decides the outcome
             `choose` to c leads to `decision 10`
             `choose` to c leads to `decision 20`
-          a test run reaches no outcome if node `c` stops: try `--crash-at c@0`
+          in a test run, the claim stays unfulfilled if node `c` stops: try `--crash-at c@0`
     "#]]
     .assert_eq(&first.attack("decided", 0));
     let commit = Case::deciding("commit", 0, &[("begin", "()")]);
     expect![[r#"
-        attack on decided: failed: the claim is fulfilled after 9 steps by `decision 1`
-          the attacker stops interfering: the continuations that it tried reach no outcome other than `decision 1`
-          a test run reaches no outcome if any one of `c`, `p1`, `p2` stops: try `--crash-at c@0`
+        attack on `decided`: fulfilled despite the attack: `decision 1` fulfils the claim after 9 steps
+          the attacker stops interfering: in the runs that it tried, only `decision 1` fulfils the claim
+          in a test run, the claim stays unfulfilled if any one of `c`, `p1`, `p2` stops: try `--crash-at c@0`
     "#]].assert_eq(&commit.attack("decided --schedule fifo", 0));
     let timer = Case::deciding("timer", 50, &[("begin", "()")]);
     expect![[r#"
-        attack on decided: failed: the claim is fulfilled after 10 steps by `decision 0`
-          the attacker stops interfering: it reaches a state in which every next message settles the outcome
+        attack on `decided`: fulfilled despite the attack: `decision 0` fulfils the claim after 10 steps
+          the attacker stops interfering: the run reaches a state in which each possible next message decides the outcome
             `late` to c leads to `decision 0`
             `vote` from p2 to c leads to `decision 1`
-          a test run reaches no outcome if node `c` stops: try `--crash-at c@0`
+          in a test run, the claim stays unfulfilled if node `c` stops: try `--crash-at c@0`
     "#]]
     .assert_eq(&timer.attack("decided --schedule fifo", 0));
     let equal = Case::new("equal", TWO_THIRDS, &[("(1, 20)", "(1, 10)")]);
     expect![[r#"
-        attack on termination: failed: the claim is fulfilled after 15 steps and 20 ms by `decision (1, 10)`
-          the attacker stops interfering: the continuations that it tried reach no outcome other than `decision (1, 10)`
+        attack on `termination`: fulfilled despite the attack: `decision (1, 10)` fulfils the claim after 15 steps and 20 ms
+          the attacker stops interfering: in the runs that it tried, only `decision (1, 10)` fulfils the claim
     "#]].assert_eq(&equal.attack("termination", 0));
     expect![[r#"
-        attack on answered: never open in 9 steps and 2 ms: the claim never waits for an event, so there is nothing to delay
+        attack on `answered`: never open in 9 steps and 2 ms: the claim never waits for an event, so there is nothing to delay
     "#]]
     .assert_eq(&commit.attack("answered", 0));
 }
@@ -300,9 +300,9 @@ fn the_attacker_gives_up_and_says_why() {
 fn a_run_that_ends_with_an_open_claim_violates_it() {
     let case = Case::deciding("abort", 30, &[("begin", "()")]);
     expect![[r#"
-        attack on committed: violated after 10 steps and 40 ms: the run ends without fulfilling the claim
-          the attacker stops interfering: the continuations that it tried reach no outcome other than `decision 1`
-          a test run reaches no outcome if any one of `c`, `p1`, `p2` stops: try `--crash-at c@0`
+        attack on `committed`: violated after 10 steps and 40 ms: the run ends without fulfilling the claim
+          the attacker stops interfering: in the runs that it tried, only `decision 1` fulfils the claim
+          in a test run, the claim stays unfulfilled if any one of `c`, `p1`, `p2` stops: try `--crash-at c@0`
     "#]].assert_eq(&case.attack("committed --trace TRACE", 1));
     let Ended { status, out, .. } = case.sim("--replay TRACE --check committed");
     assert!(status == Some(1) && out.contains("committed: violated"), "{out}");
@@ -314,9 +314,9 @@ fn attacks_begin_after_different_random_steps() {
     let case = Case::new("runs", TWO_THIRDS, &[]);
     let ended = case.sim("--attack termination --attack-after 9 --runs 12 --steps 200");
     expect![[r#"
-        12 attacks: open in 3, fulfilled in 9
-        the worst run has --seed 3
-        attack on termination: open for 200 steps and 10 ms
+        12 attacks: the claim is open in 3, fulfilled in 9
+        the worst run for the protocol has --seed 3
+        attack on `termination`: open for 200 steps and 10 ms: the claim is still unfulfilled when a limit ends the run
           the longest wait of a message is 1 ms
           the attack repeats itself after 40 steps
     "#]]
@@ -327,7 +327,7 @@ fn attacks_begin_after_different_random_steps() {
 fn what_cannot_be_attacked_is_refused() {
     let case = Case::deciding("refused", 0, &[("begin", "()")]);
     expect![[r#"
-        attack on agreement: not evaluated: it does not say that something eventually happens: use `evc verify`
+        attack on `agreement`: not evaluated: an attack needs a liveness claim, which says that something eventually happens: for this claim, use `evc verify`
     "#]].assert_eq(&case.attack("agreement", 3));
     expect![[r#"
         error: cannot check this: there is no proposition or property `decide`
@@ -339,13 +339,13 @@ fn what_cannot_be_attacked_is_refused() {
     assert_eq!(ended.status, Some(2));
     expect![[r#"
         error: the attacker only delays messages within bounds, but the network loses messages
-          help: remove that from the network file, or use `--delay 1..20` instead
+          help: remove that effect from the network file, or use `--delay 1..20` instead
     "#]]
     .assert_eq(&ended.err);
     let ended = run(&["sim", "examples/ring-automaton/automaton.evml", "--attack", "one_leader"]);
     assert_eq!(ended.status, Some(3));
     expect![[r#"
         left out: the claim `one_leader`, because the verdict is `not evaluated`
-        attack on one_leader: not evaluated: automaton.evml:14:8: `vote` is an action, and the attacker chooses only deliveries: use `evc verify`
+        attack on `one_leader`: not evaluated: automaton.evml:14:8: `vote` is an action, and the attacker chooses only deliveries: use `evc verify`
     "#]].assert_eq(&ended.out);
 }

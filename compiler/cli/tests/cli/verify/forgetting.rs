@@ -51,7 +51,7 @@ fn a_run_through_ever_later_rounds_violates_liveness() {
         guarantee once: held
 
         s: unshortened schedule, 11 events
-        violates guarantee ends
+        violates guarantee `ends`
 
                         a                                                b       c     user
            0   o─ go ──>│                                                │       │       ┊
@@ -97,7 +97,7 @@ fn a_run_through_ever_later_rounds_violates_liveness() {
         10  a receives answer 2 from b
 
         This run violates the guarantee `ends`.
-        The last 6 steps repeat forever, apart from forgotten values, and `exists e : Event. done'base observes () @ e` never becomes true, although a different choice of steps could always make it true.
+        The last 6 steps repeat forever (apart from the data that `[verify.forget]` drops), and `exists e : Event. done'base observes () @ e` never becomes true, although a different choice of steps could always make it true.
 
         violated
     "#]].assert_eq(&sketch.ends(1, "verify --trace run.jsonl"));
@@ -148,7 +148,7 @@ fn nothing_is_verified_if_what_is_forgotten_makes_a_difference() {
 #[test]
 fn a_step_that_faults_is_found() {
     let sketch = retries("forgetting-fault", "(r = round & 1 / (1 - r) > 0)");
-    assert!(sketch.ends(1, "verify").contains("The last step of this run faults"));
+    assert!(sketch.ends(1, "verify").contains("This run ends with a run-time error"));
 }
 
 #[test]
@@ -170,7 +170,7 @@ fn wrong_keys_and_functions_are_refused() {
 #[ignore = "slow"]
 fn no_verdict_leaves_out_the_search_or_its_assumption() {
     let sketch = retries("forgetting-silent", "(r = round & false)");
-    assert!(sketch.ends(1, "verify --reach done").contains("this assumes that"));
+    assert!(sketch.ends(1, "verify --reach done").contains("evc assumes that"));
     sketch.configure(&format!("{FORGET}[verify.only]\n's ask' = '\\r. r < 9'\n"));
     assert!(sketch.errors("verify").contains("cannot be combined with"));
 }

@@ -33,7 +33,7 @@ fn a_large_search_says_so_at_once_and_each_signal_ends_it_alike() {
         let mut child = spawned.expect("it can be started");
         let mut errors = BufReader::new(child.stderr.take().expect("it is a pipe")).lines();
         let note = errors.find_map(|line| line.ok().filter(|line| line.starts_with("note:")));
-        assert!(note.is_some_and(|note| note.contains("may never end: equal messages")));
+        assert!(note.is_some_and(|note| note.contains("may never end: copies of the same")));
         // `timeout` sends its signal twice.
         let process = Pid::from_raw(child.id() as i32);
         for _ in 0..2 {
@@ -42,10 +42,7 @@ fn a_large_search_says_so_at_once_and_each_signal_ends_it_alike() {
         let ended = child.wait_with_output().expect("it was started");
         let out = String::from_utf8_lossy(&ended.stdout);
         assert_eq!(ended.status.code(), Some(3), "{signal}: {out}");
-        assert!(
-            out.contains("incomplete: the search was stopped. The search covered "),
-            "{signal}: {out}"
-        );
+        assert!(out.contains("incomplete: the search was stopped. "), "{signal}: {out}");
     }
 }
 

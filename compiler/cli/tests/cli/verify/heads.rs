@@ -100,7 +100,7 @@ fn mixed_runs_check_all_heads_and_end_at_a_bound() {
     }
     assert_prints("", &format!("verify --only drained --drop 1 {mixed}"), 1, "drained: violated");
     let command = format!("verify --only settled --with fee=5 {mixed}");
-    assert_prints("[verify]\nbound = \"unpaid\"\n", &command, 3, "stayed inside the bound");
+    assert_prints("[verify]\nbound = \"unpaid\"\n", &command, 3, "stays inside the bound");
 }
 
 #[test]
@@ -156,7 +156,7 @@ fn an_attack_refuses_all_heads() {
         assert_prints("", &format!("sim --attack {claim}"), 3, "about the states of several nodes");
     }
     for claim in CONVERGENCES {
-        assert_prints("", &format!("sim --attack {claim}"), 3, "about the end of a run");
+        assert_prints("", &format!("sim --attack {claim}"), 3, "not support convergence");
     }
 }
 
@@ -191,15 +191,15 @@ fn large_searches_name_the_reductions_that_they_lack() {
     let disabled = |bound: &str, claim: &str| {
         let command = format!("verify --only {claim} --search breadth --max-states 31000");
         let output = assert_prints(&format!("{ENDLESS_CLIENTS}{bound}"), &command, 3, "incomplete");
-        let lines = output.lines().filter(|line| line.starts_with("not reduced by"));
+        let lines = output.lines().filter(|line| line.starts_with("reductions not used"));
         lines.collect::<Vec<_>>().join("\n")
     };
     assert_eq!(disabled("", "paid_for"), "");
-    let all = "by `alike` (bisimulation), `order` (partial order), `symmetry` and `saturation` \
-               (subsumption): undelivered messages are counted";
+    let all = ": `alike` (bisimulation), `order` (partial order), `symmetry` and `saturation` \
+               (subsumption), because the search has to count undelivered messages";
     assert!(disabled("", "ordered").ends_with(all));
     assert!(disabled(BOUND_ON_MESSAGES, "paid_for").ends_with(all));
-    let all_but_alike = "by `order` (partial order), `symmetry` and `saturation` (subsumption): \
-                         the bound reads each state";
+    let all_but_alike = ": `order` (partial order), `symmetry` and `saturation` (subsumption), because \
+                         the bound has to be checked in every state";
     assert!(disabled(BOUND_ON_STATES, "paid_for").ends_with(all_but_alike));
 }

@@ -91,7 +91,7 @@ fn more_local_transitions_prove_more() {
     let folder = folder("limits-local");
     expect![[r#"
         configuration: config.toml
-        round: 2 states, 1 transition, depth 1; analysing each node alone took 1 step
+        round: 2 states, 1 transition, depth 1; a preliminary analysis of each node alone took 1 step
         links: messages may be delayed, reordered or lost; no message is duplicated
         nodes: `n` may stop for good; no node restarts
         compiled correctly: checked on every step of the search (1 local transition)
@@ -163,13 +163,13 @@ fn a_single_step_can_reach_a_limit() {
     };
     expect![[r#"
         configuration: config.toml
-        left out: some runs, because the search needs more than 1 MiB of memory
-        incomplete: the search needs more than 1 MiB of memory. The search covered 0 states, allowing for delayed or lost messages
+        left out: some runs, because the search reached its memory limit of 1 MiB
+        incomplete: the search reached its memory limit of 1 MiB. The search covered 0 states, allowing for delayed or lost messages
     "#]].assert_eq(&ended(50, &["--memory", "1"]));
     expect![[r#"
         configuration: config.toml
-        left out: some runs, because the search needs more than a second
-        incomplete: the search needs more than a second. The search covered 1 state, allowing for delayed or lost messages; 1 of the states had unexplored successors
+        left out: some runs, because the search reached its time limit of 1 second
+        incomplete: the search reached its time limit of 1 second. The search covered 1 state, allowing for delayed or lost messages; 1 state has unexplored successors
     "#]].assert_eq(&ended(0, &["--time", "1", "--plain"]));
 }
 
@@ -184,8 +184,8 @@ fn time_that_is_over_ends_a_search() {
         nodes: `n` may stop for good; no node restarts
         invariant small: no violation found
         help: to find bugs that take many steps, try `--search mixed` (long random runs)
-        left out: some runs, because the search needs more than 0 seconds
-        incomplete: the search needs more than 0 seconds. The search covered 1 state, allowing for delayed or lost messages; 1 of the states had unexplored successors; this happened while checking `small`
+        left out: some runs, because the search reached its time limit of 0 seconds
+        incomplete: the search reached its time limit of 0 seconds. While checking `small`, the search covered 1 state, allowing for delayed or lost messages; 1 state has unexplored successors
     "#]].assert_eq(&ended.out);
     assert_eq!(ended.status, Some(3));
 }
@@ -213,14 +213,14 @@ fn a_circle_among_many_states_is_shown_soon() {
     let is_told = |line: &&str| !line.contains(['│', '├', '┊', '═']) && !line.is_empty();
     expect![[r#"
         configuration: config.toml
-        balls: 15625 states, 93750 transitions, depth 24; analysing each node alone took 30 steps
+        balls: 15625 states, 93750 transitions, depth 24; a preliminary analysis of each node alone took 30 steps
         additional random testing: 4 mixed runs (random schedules and failures), 5978 steps; 1 of the runs had a final phase without failures
         links: messages may be delayed, reordered or lost; no message is duplicated
         nodes: `n` may stop for good; no node restarts
         liveness is checked assuming that no message is lost and no node stops
         guarantee over: violated
         balls: unshortened schedule, 30 events
-        violates guarantee over
+        violates guarantee `over`
                           n                                  c
                           n                                  c
          0  n receives go 1; sends ball 11 to n  ← e1
@@ -314,7 +314,7 @@ fn a_search_keeps_within_ulimit() {
     for (option, kib, more) in cases {
         let ended = within(option, kib, &[&["verify", &path], more].concat());
         let last = ended.out.lines().last().unwrap_or_default();
-        let is_memory = last.starts_with("incomplete") && last.contains("MiB of memory");
+        let is_memory = last.starts_with("incomplete") && last.contains("its memory limit of");
         assert!(ended.status == Some(3) && is_memory, "{more:?}: {}{}", ended.out, ended.err);
     }
     // One step takes all the memory, perhaps before the program can report it.

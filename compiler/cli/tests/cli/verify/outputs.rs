@@ -152,7 +152,7 @@ fn what_remembers_outputs_is_judged_on_runs() {
     }
     expect![[r#"
         violated; violated
-        not evaluated: it depends on the order of outputs, and one of them is delayed; not evaluated: it depends on the order of outputs, and one of them is delayed
+        not evaluated: it depends on the order of outputs, which evc does not know if one is sent with a delay; not evaluated: it depends on the order of outputs, which evc does not know if one is sent with a delay
     "#]].assert_eq(&table);
 }
 
@@ -166,14 +166,14 @@ fn a_dialogue_knows_clients() {
     let ended = evc_reading(typed.as_bytes(), &["repl", &spec, "--config", &config]);
     assert_eq!(ended.status, Some(0), "{}", ended.err);
     expect![[r#"
-        Int Class, no events at c
+        Int Class, no events at location `c`
         {2}
         {}
-        Int Class, no events at c
+        Int Class, no events at location `c`
           Asked = 0
         {}
           Asked = 0
-        Int Class, no events at c
+        Int Class, no events at location `c`
           Told = 0
         {2}
           Told = 2

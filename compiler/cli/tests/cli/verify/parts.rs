@@ -184,12 +184,12 @@ fn without_a_violation_the_status_says_what_is_covered() {
         status 3
         2 of 2 parts
         14 states in total; several parts may have counted the same state
-        one part has covered all states: its output has the verdict
+        one part has covered all states: see its output for the verdict
         status 0
         2 of 2 parts
         6 states in total; several parts may have counted the same state
         left out: some runs, because no part has covered all states
-        incomplete: no part has found a violation, or covered all states
+        incomplete: no part has found a violation, and none has covered all states
         status 3
     "#]]
     .assert_eq(&text);
@@ -221,7 +221,7 @@ fn only_the_whole_reports_of_one_search_are_joined() {
           help: all parts need the same `--runs`
         status 1
         error: -:6: expected a part of the search at -:3, found another search
-          help: all parts need the same texts, configuration and version of evc
+          help: all parts need the same source files, configuration and version of evc
         status 1
         error: -:3: expected the report of a part, found a damaged one
           help: run that part again, with this version of evc
@@ -229,17 +229,17 @@ fn only_the_whole_reports_of_one_search_are_joined() {
         error: no part has reported its results in these files
           help: name the output of `evc sim --part` or `evc verify --part`
         status 1
-        error: invalid value '2/2' for '--part <I/N>': expected the number of a part, from 0, and that of all parts, as in `0/8`
+        error: invalid value '2/2' for '--part <I/N>': expected the index of a part (from 0) and the number of parts, as in `0/8`
 
         For more information, try '--help'.
         status 2
-        error: a breadth-first search has no parts
+        error: `--part` cannot split a breadth-first search
           help: add `--search mixed`, `--search swarm` or `--search random`
         status 2
         error: the search cannot run in parts: the following required arguments were not provided: --runs <N>
           help: write `-- sim --runs 10000` or `-- verify --search swarm --time 600`
         status 2
-        error: a breadth-first search has no parts
+        error: `--part` cannot split a breadth-first search
           help: add `--search mixed`, `--search swarm` or `--search random`
         status 2
         error: evc cannot write systemd units for the parts of a search
@@ -407,7 +407,7 @@ fn jobs_with_other_seeds_add_up_but_never_to_a_proof() {
         4 of 4 parts of 2 jobs
         20 states in total; several parts may have counted the same state
         left out: some runs, because no part has covered all states
-        incomplete: no part has found a violation, or covered all states
+        incomplete: no part has found a violation, and none has covered all states
         status 3
     "#]].assert_eq(&inputs.map(|input| project.told("join -", &input)).concat());
 }
@@ -516,7 +516,7 @@ fn jobs_and_parts_keep_their_overrides() {
     text += &project.told("service FILES --with most=1", "");
     expect![[r#"
         error: -:6: expected a part of the search at -:3, found another search
-          help: all parts need the same texts, configuration and version of evc
+          help: all parts need the same source files, configuration and version of evc
         status 1
         error: the specification has no parameter `mots`
           help: did you mean `most`?

@@ -128,10 +128,7 @@ fn a_claim_is_restricted_like_each_of_its_instances() {
     let claim = r"forall b : Bool. forall v : Int. forall e : Event.
         ((\slf. \n. {b}) o Go) observes b @ e /\ (b \/ is_77 v) => b";
     let line = lines(&sketch("domains-instances", claim).run("verify").out, "guarantee claim");
-    assert!(
-        line.contains("depends on values other than the") && line.contains("of type `Int`"),
-        "{line}"
-    );
+    assert!(line.contains("depends on other values") && line.contains("of type `Int`"), "{line}");
 }
 
 /// Each claim depends on a number that occurs in no message.

@@ -14,10 +14,10 @@ fn the_epochs_of_a_ring_refine_the_automaton() {
     let is_said = |line: &&str| ["This run", "Here", "So "].iter().any(|it| line.starts_with(it));
     let said: Vec<_> = ended.out.lines().filter(is_said).collect();
     expect![[r#"
-        This run is not allowed by `automaton`; every run with fewer than 6 steps is allowed.
+        This run is not allowed by the specification `automaton`; every run with fewer than 6 steps is allowed.
         Here `ballot` is 17 in event 5 at n2, `Done` is true and `X` is false.
         So `ballot` is not enabled in `automaton`.
-        This run is not allowed by `automaton`; every run with fewer than 10 steps is allowed.
+        This run is not allowed by the specification `automaton`; every run with fewer than 10 steps is allowed.
         Here `vote` is () in event 8 at n2, `Done` is true and `X` is false.
         So `vote` is not enabled in `automaton`."#]]
     .assert_eq(&said.join("\n"));
@@ -48,6 +48,6 @@ fn voting_refines_consensus() {
     let (_, rest) = careless.split_once("enable vote").expect("acceptors vote");
     let careless = format!("{raise}enable raise from Null ;;\nenable vote{rest}");
     let careless = simulated(&file(&folder, "careless.evml", &careless));
-    let verdict = "`choose` is not enabled in `consensus` there\n  where Chosen = [";
+    let verdict = "`choose` is not enabled in the specification `consensus`\n  where Chosen = [";
     assert!(careless.out.contains(verdict), "{}{}", careless.out, careless.err);
 }

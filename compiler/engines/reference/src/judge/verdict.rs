@@ -170,6 +170,13 @@ fn format_untyped(_name: &str, value: &Shown) -> String {
     value.to_string()
 }
 
+/// Formats `name = value`. A name that includes its node is quoted, as in `` `sum at a` = 1 ``,
+/// because the line would otherwise seem to say `a = 1`.
+fn format_binding(name: &str, value: &Shown, write: Writer<'_>) -> String {
+    let value = write(name, value);
+    if name.contains(" at ") { format!("`{name}` = {value}") } else { format!("{name} = {value}") }
+}
+
 impl Verdict {
     /// Formats the verdict, with values in the syntax of the specification.
     pub fn to_typed_text(&self, hir: &Hir) -> String {
@@ -198,14 +205,17 @@ impl Violation {
     fn format_with(&self, write: Writer<'_>) -> String {
         let mut text = String::new();
         for Sighting { event, name, value } in &self.sightings {
-            text += &format!("\n  {event}: {name} = {}", write(name, value));
+            text += &format!("\n  {event}: {}", format_binding(name, value, write));
         }
         if let Some((action, specification)) = &self.disabled {
-            text += &format!("\n  `{action}` is not enabled in `{specification}` there");
+            text += &format!(
+                "\n  at that point, the action `{action}` is not enabled in the specification \
+                 `{specification}`"
+            );
         }
         for (at, (name, value)) in self.variables.iter().enumerate() {
             let start = if at == 0 { "\n  where" } else { "," };
-            text += &format!("{start} {name} = {}", write(name, value));
+            text += &format!("{start} {}", format_binding(name, value, write));
         }
         if let Some(part) = &self.part {
             text += &format!("\n  {}", part.format_with(write));
@@ -288,7 +298,7 @@ impl fmt::Display for Shown {
 impl fmt::Display for Sample {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.values {
-            1 => write!(f, "the 1 value of type `{}`", self.ty),
+            1 => write!(f, "the one value of type `{}`", self.ty),
             values => write!(f, "the {values} values of type `{}`", self.ty),
         }
     }
@@ -315,7 +325,10 @@ impl fmt::Display for Supposition {
             Self::Constraint(name) => {
                 write!(f, "the constraint of the parameter `{name}` is violated")
             }
-            Self::SingleValued(name) => write!(f, "`{name}` has several values at one event"),
+            Self::SingleValued(name) => write!(
+                f,
+                "it assumes at most one value of `{name}` per event, but some event has several"
+            ),
         }
     }
 }
@@ -324,14 +337,20 @@ impl fmt::Display for Obstacle {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Fault(fault) => write!(f, "{fault}"),
-            Self::TooMuchWork => f.write_str("it takes too much work for a run of this length"),
-            Self::Type(ty) => write!(f, "it quantifies over all values of the type `{ty}`"),
-            Self::Refined(reason) => f.write_str(reason),
-            Self::Functions => f.write_str("it compares functions"),
-            Self::Unknown => f.write_str("it observes values that were not recorded"),
-            Self::Delayed => {
-                f.write_str("it depends on the order of outputs, and one of them is delayed")
+            Self::TooMuchWork => {
+                f.write_str("checking it on a run of this length takes more work than evc allows")
             }
+            Self::Type(ty) => write!(
+                f,
+                "it quantifies over the type `{ty}`, and evc cannot try all values of that type"
+            ),
+            Self::Refined(reason) => f.write_str(reason),
+            Self::Functions => f.write_str("it compares functions, which evc cannot do"),
+            Self::Unknown => f.write_str("it observes values that were not recorded"),
+            Self::Delayed => f.write_str(
+                "it depends on the order of outputs, which evc does not know if one is sent with a \
+                 delay",
+            ),
             Self::Open(gap) => write!(f, "it depends on {gap}, which the log does not determine"),
             Self::Unfinished(pending) => {
                 f.write_str("it is about the end of a run, and this run has not ended: ")?;
@@ -342,7 +361,11 @@ impl fmt::Display for Obstacle {
                 }
             }
             Self::Sample(samples) => {
-                write!(f, "it depends on values other than {}", describe_samples(samples))
+                write!(
+                    f,
+                    "evc tried only {}, but the verdict depends on other values",
+                    describe_samples(samples)
+                )
             }
         }
     }
@@ -352,5 +375,5 @@ impl fmt::Display for Obstacle {
 fn describe_samples(samples: &[Sample]) -> String {
     let occur = if matches!(samples, [Sample { values: 1, .. }]) { "occurs" } else { "occur" };
     let samples: Vec<_> = samples.iter().map(ToString::to_string).collect();
-    format!("{} that {occur} in the run", samples.join(" and "))
+    format!("{} that {occur} in the run", join_with_and(&samples))
 }

@@ -110,18 +110,18 @@ fn convergences_speak_of_the_end() {
         expect![[r#"
             same: violated
               event 0 at a: s = 9
-              where t at b = 0
+              where `t at b` = 0
               `s = t` is false: `t` is 0
             before: violated
               event 0 at a: s = 9
-              where t at b = 0
+              where `t at b` = 0
               `s = t` is false: `t` is 0
             latest: violated
               event 0 at a: s = 9
-              where t at b = 0
+              where `t at b` = 0
               `s = t` is false: `t` is 0
             nine: violated
-              where s at b = 0
+              where `s at b` = 0
               `s = 9` is false: `s` is 0
             small: violated
               event 0 at a: s = 18
@@ -204,10 +204,10 @@ fn a_node_that_restarts_begins_anew() {
         convergence two: held
         convergence same: violated
           event 1 at b: t = 2
-          where s at a = 0
+          where `s at a` = 0
           `s = t` is false: `s` is 0
         convergence two: violated
-          where s at a = 0
+          where `s at a` = 0
           `s = 2` is false: `s` is 0
         convergence same: held
         convergence two: held
@@ -606,7 +606,7 @@ fn work_is_bounded() {
         .verdicts;
     expect![[r#"
         not evaluated: test.evml:2:47: the recursion is too deep
-        not evaluated: it takes too much work for a run of this length
+        not evaluated: checking it on a run of this length takes more work than evc allows
         held
     "#]]
     .assert_eq(&verdicts.iter().map(|verdict| format!("{verdict}\n")).collect::<String>());
@@ -644,13 +644,13 @@ fn variables_have_the_values_that_matter() {
         let left: held
         let right: violated
           where n = 4, e = event 2 at b, b = true
-        let colours: held for the 1 value of type `Colour` that occurs in the run
+        let colours: held for the one value of type `Colour` that occurs in the run
         let numbers: violated
           where n = 9
         let greatest: held
         let choices: held
-        let texts: not evaluated: it quantifies over all values of the type `String`
-        let functions: not evaluated: it quantifies over all values of the type `Int -> Int`
+        let texts: not evaluated: it quantifies over the type `String`, and evc cannot try all values of that type
+        let functions: not evaluated: it quantifies over the type `Int -> Int`, and evc cannot try all values of that type
     "#]]
     .assert_eq(&verdicts(&reference, &trace(run), &all));
 }

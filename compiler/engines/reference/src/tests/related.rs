@@ -308,7 +308,8 @@ fn work_grows_with_the_events() {
             "held\n".repeat(claims.len() - 5),
         ];
         assert_eq!(verdicts(false), expected.concat());
-        let spent = "not evaluated: it takes too much work for a run of this length\n";
+        let spent =
+            "not evaluated: checking it on a run of this length takes more work than evc allows\n";
         assert_eq!(verdicts(true), spent.repeat(claims.len()));
     }
 }

@@ -198,23 +198,23 @@ fn not_toml() {
 #[test]
 fn unknown_keys() {
     expect![[r#"
-            error[EV0401]: a configuration has no `seed`
-              ┌─ c.toml:1:1
-              │
-            1 │ seed = 1
-              │ ^^^^ unknown
-              │
-              = help: the keys are `boot`, `restart`, `only-inputs`, `drop`, `retired`, `keys`, `locations`, `groups`, `parameters`, `messages`, `clients`, `signers`, `tls`, `environment`, `verify`
+        error[EV0401]: unknown key `seed` in a configuration
+          ┌─ c.toml:1:1
+          │
+        1 │ seed = 1
+          │ ^^^^ unknown
+          │
+          = help: the keys are `boot`, `restart`, `only-inputs`, `drop`, `retired`, `keys`, `locations`, `groups`, `parameters`, `messages`, `clients`, `signers`, `tls`, `environment`, `verify`
 
-            error[EV0401]: a configuration has no `options`
-               ┌─ c.toml:11:2
-               │
-            11 │ [options]
-               │  ^^^^^^^ unknown
-               │
-               = help: the keys are `boot`, `restart`, `only-inputs`, `drop`, `retired`, `keys`, `locations`, `groups`, `parameters`, `messages`, `clients`, `signers`, `tls`, `environment`, `verify`
+        error[EV0401]: unknown key `options` in a configuration
+           ┌─ c.toml:11:2
+           │
+        11 │ [options]
+           │  ^^^^^^^ unknown
+           │
+           = help: the keys are `boot`, `restart`, `only-inputs`, `drop`, `retired`, `keys`, `locations`, `groups`, `parameters`, `messages`, `clients`, `signers`, `tls`, `environment`, `verify`
 
-        "#]].assert_eq(&errors(&format!("seed = 1\n{RIGHT}[options]\nx = 1\n")));
+    "#]].assert_eq(&errors(&format!("seed = 1\n{RIGHT}[options]\nx = 1\n")));
     expect![[r#"
             error[EV0401]: there is no group `internal`
               ┌─ c.toml:6:1
@@ -227,15 +227,15 @@ fn unknown_keys() {
         "#]]
     .assert_eq(&errors_instead("[groups]\n", "[groups]\ninternal = [\"n1\"]\n"));
     expect![[r#"
-            error[EV0401]: a message has no `delay`
-               ┌─ c.toml:14:1
-               │
-            14 │ delay = 5
-               │ ^^^^^ unknown
-               │
-               = help: the keys are `to`, `header`, `value`, `signed`, `at`
+        error[EV0401]: unknown key `delay` in a message
+           ┌─ c.toml:14:1
+           │
+        14 │ delay = 5
+           │ ^^^^^ unknown
+           │
+           = help: the keys are `to`, `header`, `value`, `signed`, `at`
 
-        "#]]
+    "#]]
     .assert_eq(&errors_after(
         "[[messages]]\nto = \"n1\"\nheader = \"choose\"\nvalue = \"()\"\ndelay = 5\n",
     ));

@@ -50,7 +50,9 @@ fn a_state_without_a_lemma_gets_one_input() {
     };
     let composed = |bag: &str| offering(&format!("(\\slf. \\n. {bag}) o go'base"));
     composed("if n > 0 & n < 5 then {n} else {0}").gives("proved");
-    composed("{n; 0}").gives(&format!("at `{machine}`: on `go`, the solver cannot show that this"));
+    composed("{n; 0}").gives(&format!(
+        "at `{machine}`: for a step that handles `go`, the solver cannot show that this"
+    ));
     composed("{k | k in from-upto 0 n}").gives(&format!("at `{machine}`: one event may give"));
     offering("Prior(go'base)").gives("at `Prior(go'base)`: path-by-path proofs support only");
 }
@@ -64,8 +66,8 @@ fn a_state_takes_each_of_its_exclusive_inputs() {
          guarantee size",
     );
     right.gives("proved");
-    right.with("then {n}", "then {n - 2}").gives("size fails on `go`");
-    right.with("{0 - n}", "{n}").gives("size fails on `go`");
+    right.with("then {n}", "then {n - 2}").gives("size fails for a step that handles `go`");
+    right.with("{0 - n}", "{n}").gives("size fails for a step that handles `go`");
 }
 
 /// Texts in which a process of the proof stores a signed value. `s` is its state, an option.
@@ -87,8 +89,9 @@ fn ghost_state_forges_no_signature() {
     for (definitions, value) in
         [(ghost, "(receipt slf)"), (&hidden, "(get slf)"), (recursive, "(get n)"), ("", "unset")]
     {
-        storing(definitions, &format!("inl {value}"))
-            .gives(&format!("at `{value}`: on `go`, the solver cannot show that this value has"));
+        storing(definitions, &format!("inl {value}")).gives(&format!(
+            "at `{value}`: for a step that handles `go`, the solver cannot show that this value"
+        ));
     }
     storing(ghost, "if lies slf then inl (receipt slf) else s").gives("proved");
 }
@@ -102,7 +105,9 @@ fn a_fault_forges_no_signature() {
         ("letrec spin (n : Int) : Int Signed = spin n ;;", "(spin n)"),
     ] {
         let texts = storing(definitions, &format!("inl {value}"));
-        texts.gives(&format!("at `{value}`: on `go`, the solver cannot show that this returns"));
+        texts.gives(&format!(
+            "at `{value}`: for a step that handles `go`, the solver cannot show that this call"
+        ));
         texts.and("let liar = exists a : Loc. assert (lies a) ;; assume liar").gives("proved");
     }
     storing(get, "if isl s then inl (get s) else s").gives("proved");
@@ -122,7 +127,9 @@ fn a_first_state_and_an_action_forge_no_signature() {
     signing()
         .with("input go", "action act : Int Signed input go")
         .with("class Order", &action)
-        .gives(&format!("at `{offer}`: on `act`, the solver cannot show that this value"));
+        .gives(&format!(
+            "at `{offer}`: for a step that handles `act`, the solver cannot show that this value"
+        ));
 }
 
 #[test]
@@ -130,7 +137,7 @@ fn a_signature_is_recorded_if_it_is_sent_from_a_set() {
     let right =
         signing().with("(sign slf n) | n > 0", "m | n > 0, m in {| sign slf n; sign slf 1 |}");
     right.gives("proved");
-    right.with("sign slf 1", "sign slf 0").gives("signed fails on `go`");
+    right.with("sign slf 1", "sign slf 0").gives("signed fails for a step that handles `go`");
 }
 
 /// The solver compares these values field by field, so no term of the message shows a `sign`.
@@ -140,7 +147,9 @@ fn a_signature_is_dropped_only_with_a_proof() {
         .with("Int Signed", "(Int * Int Set) Signed")
         .with("content m", "fst (content m)")
         .with("(sign slf n) |", "m | m in {| sign slf (n, {| |}); sign slf (0, {| |}) |},")
-        .gives("at `Order`: on `go`, the solver cannot show that the step drops a value");
+        .gives(
+            "at `Order`: for a step that handles `go`, the solver cannot show that the step drops",
+        );
 }
 
 #[test]
@@ -152,9 +161,9 @@ fn an_assumption_may_exclude_all_liars() {
 fn outputs_reach_a_client_that_signs() {
     let right = signing().with("internal order", "output order");
     right.gives("proved");
-    right
-        .with("signer m = boss", "signer m = slf")
-        .gives("obeyed fails for the values of `Obeyed` on `order`, at a client that signs");
+    right.with("signer m = boss", "signer m = slf").gives(
+        "obeyed fails for the values that `Obeyed` produces when a signing client receives `order`",
+    );
 }
 
 #[test]
@@ -202,10 +211,10 @@ fn main_sends_only_at_its_locations() {
     let right = placed();
     right.gives("proved");
     right.with("tracked sender", "sender").gives("proved");
-    right.with("a = boss", "a <> boss").gives("sender fails on `go`");
-    right.with(" @ {boss}", "").gives("sender fails on `go`");
-    right.with("Idle @", "Tell @").gives("sender fails on `go`");
-    right.with("idle'send", "note'send").gives("sender fails on `go`");
+    right.with("a = boss", "a <> boss").gives("sender fails for a step that handles `go`");
+    right.with(" @ {boss}", "").gives("sender fails for a step that handles `go`");
+    right.with("Idle @", "Tell @").gives("sender fails for a step that handles `go`");
+    right.with("idle'send", "note'send").gives("sender fails for a step that handles `go`");
 }
 
 #[test]
@@ -215,7 +224,7 @@ fn a_proof_may_ignore_the_locations_of_main() {
         "value-at Tell'state a => assert (was-sent note'base boss a)",
     );
     both.with("tracked sender", "tracked").gives("proved");
-    both.gives("tracked fails on `go`");
+    both.gives("tracked fails for a step that handles `go`");
 }
 
 #[test]
@@ -239,7 +248,7 @@ fn an_invariant_on_one_node_is_a_lemma() {
          guarantee sent",
     );
     right.gives("proved");
-    right.with("s >= 0", "s = 0").gives("natural fails on `go`");
+    right.with("s >= 0", "s = 0").gives("natural fails for a step that handles `go`");
 }
 
 /// The handler repairs the state at a restart, but the memory shows the state before that.

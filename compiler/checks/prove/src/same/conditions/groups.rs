@@ -160,7 +160,10 @@ impl<'a> Encoding<'_, 'a> {
             let produced = group.and_then(|group| self.produced_type(group));
             if produced.is_some_and(|ty| ty != *self.sides.pairing.result_type(delegation.produced))
             {
-                return reject_claim(node.span, "its machines yield values of another type");
+                return reject_claim(
+                    node.span,
+                    "the compiled sub-processes produce a different type than this class",
+                );
             }
             let behaviour = group.map_or(&childless, |group| &groups[group.index()]);
             self.classes.sub_processes.insert(id, behaviour.clone());

@@ -232,7 +232,7 @@ fn split_off_rounds(
     let Some(function) = function else { return Ok((Vec::new(), value)) };
     let parts = function.call(value.clone()).map_err(|fault| {
         let value = evc_runtime::text::Written::untyped(&value);
-        Refused::new(format!("`[verify.forget]` faults for `{value}`: {fault}"))
+        Refused::new(format!("`[verify.forget]` has a run-time error on `{value}`: {fault}"))
     })?;
     let Value::Tuple(parts) = &parts else { panic!("{TYPED}") };
     let [Value::List(rounds), rest @ ..] = &parts[..] else { panic!("{TYPED}") };

@@ -70,12 +70,12 @@ impl Judge<'_> {
             return Err(Trouble::Unplaced(match placement.get(node).map(|it| it.presence) {
                 Some(Presence::Present) => continue,
                 Some(Presence::Absent) | None => format!(
-                    "`{node}` does not run `{name}`: remove that node from the list after `@`, or \
-                     state the claim about the messages that the node receives"
+                    "`{node}` does not run the class `{name}`: remove `{node}` from the list after \
+                     `@`, or write the claim in terms of the messages that `{node}` receives"
                 ),
                 Some(Presence::External) => format!(
-                    "`{name}` records outputs, which go to clients, and clients have no state: \
-                     write the claim about events, with `observes`"
+                    "`{name}` is computed from outputs, but outputs go to clients, which have no \
+                     state: write the claim in terms of events, with `observes`"
                 ),
                 Some(Presence::Doubtful) => format!(
                     "evc cannot tell whether `{node}` runs `{name}` with these arguments: define \
@@ -83,8 +83,9 @@ impl Judge<'_> {
                      in `main`"
                 ),
                 Some(Presence::Transient) => format!(
-                    "`{node}` does not run `{name}` from its first event to its last: keep the \
-                     value outside `>>=`, `until`, `Once` and `Local`, or state the claim about events"
+                    "the state `{name}` does not exist for the whole run of `{node}`: keep it \
+                     outside `>>=`, `until`, `Once` and `Local`, or write the claim in terms of \
+                     events"
                 ),
             }));
         }

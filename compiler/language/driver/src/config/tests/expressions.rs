@@ -80,7 +80,7 @@ value = \"(true, n5)\"\n[[messages]]\nto = \"n6\"\nheader = \"x\"\n";
     let found = check(&mut sources, &analysis.hir, "c.toml", text);
     expect![[r#"
         c.toml:1:8: error[EV0401]: `boot` has the wrong form
-        c.toml:2:1: error[EV0401]: a configuration has no `sped`
+        c.toml:2:1: error[EV0401]: unknown key `sped` in a configuration
         c.toml:4:6: error[EV0406]: the address of `n1` cannot be read
         c.toml:7:13: error[EV0402]: unknown location `n3`
         c.toml:8:2: error[EV0403]: the parameter `uid` has no value

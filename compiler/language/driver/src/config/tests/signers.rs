@@ -67,7 +67,7 @@ fn keys_that_are_none() {
                │
                = help: `evc keys` makes keys and prints this table
 
-            error[EV0401]: `[tls]` has no `keys`
+            error[EV0401]: unknown key `keys` in `[tls]`
                ┌─ c.toml:13:1
                │
             13 │ keys = "k"
