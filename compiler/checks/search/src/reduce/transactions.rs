@@ -45,6 +45,11 @@ const INTERNAL_MAX: u64 = 1 << 14;
 /// appends to its log in internal steps, because it has an action for each entry and each follower.
 const NEW_ENTRIES_MIN: u64 = 1 << 13;
 
+/// With saturation, a transaction has at most this many internal steps. A quorum needs far fewer. A
+/// node that counts to thousands would give even a search of a few states a counterexample that
+/// takes minutes to build and to confirm.
+const LENGTH_MAX: u32 = 128;
+
 /// A callback that decides whether the search for transactions continues, given the bytes that it
 /// has allocated so far.
 pub(crate) type GoesOn<'a> = dyn FnMut(u64) -> ControlFlow<Limit> + 'a;
@@ -98,6 +103,8 @@ pub(crate) struct Transactions {
 /// A component that a node reaches by internal steps.
 struct Intermediate {
     component: ComponentId,
+    /// The number of internal steps on the shortest way to this component.
+    distance: u32,
     /// The facts that the Byzantine messages on the way to this component require, sorted.
     needs: Vec<Fact>,
     /// The indices of earlier components from which an internal step leads here, with the facts of
@@ -273,7 +280,12 @@ impl<P: Process> InternalSteps<'_, '_, P> {
         component: ComponentId,
         goes_on: &mut GoesOn<'_>,
     ) -> ControlFlow<Limit> {
-        self.intermediate.push(Intermediate { component, needs: Vec::new(), from: Vec::new() });
+        self.intermediate.push(Intermediate {
+            component,
+            distance: 0,
+            needs: Vec::new(),
+            from: Vec::new(),
+        });
         let mut numbers = BTreeMap::from([(component, vec![0])]);
         let work_max = self.collapsed.work_done() + INTERNAL_MAX;
         let entries_max = 2 * self.cached_entries() + NEW_ENTRIES_MIN;
@@ -283,8 +295,9 @@ impl<P: Process> InternalSteps<'_, '_, P> {
             if self.collapsed.work_done() + self.intermediate.len() as u64 > work_max {
                 return ControlFlow::Break(Limit::Reduced);
             }
+            let distance = self.intermediate[at].distance;
             // With Byzantine nodes, a search in single steps has already proved too large.
-            if self.saturates && self.cached_entries() > entries_max {
+            if self.saturates && (distance > LENGTH_MAX || self.cached_entries() > entries_max) {
                 return ControlFlow::Break(Limit::Reduced);
             }
             goes_on((self.collapsed.bytes() + self.cache.bytes()).saturating_sub(first_bytes))?;
@@ -318,7 +331,12 @@ impl<P: Process> InternalSteps<'_, '_, P> {
                     None => {
                         same.push(self.intermediate.len());
                         let from = vec![(at, facts)];
-                        self.intermediate.push(Intermediate { component: step.after, needs, from });
+                        self.intermediate.push(Intermediate {
+                            component: step.after,
+                            distance: distance + 1,
+                            needs,
+                            from,
+                        });
                     }
                 }
             }

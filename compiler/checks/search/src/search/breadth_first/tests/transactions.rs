@@ -11,6 +11,9 @@ enum Action {
     Share(u32),
 }
 
+/// The number of entries that a leader appends at once.
+const BATCH: u32 = 20;
+
 /// A leader that can always append to its log, and send each entry to a node without a process.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Leader {
@@ -23,7 +26,7 @@ impl Process for Leader {
 
     fn step(&mut self, action: Action, fx: &mut Effects<Action>) -> Result<(), Fault> {
         match action {
-            Action::Append => self.log_length += 1,
+            Action::Append => self.log_length += BATCH,
             Action::Share(_) => fx.send(Loc::new("follower"), action),
         }
         Ok(())
