@@ -41,7 +41,7 @@ mod balance;
 const INTERNAL_MAX: u64 = 1 << 14;
 
 /// With saturation, following the internal steps from one component may double the cached steps and
-/// components, and add this many more. [`INTERNAL_MAX`] alone would come late for a leader that
+/// components, or else add this many. [`INTERNAL_MAX`] alone would come late for a leader that
 /// appends to its log in internal steps, because it has an action for each entry and each follower.
 const NEW_ENTRIES_MIN: u64 = 1 << 13;
 
@@ -288,7 +288,8 @@ impl<P: Process> InternalSteps<'_, '_, P> {
         });
         let mut numbers = BTreeMap::from([(component, vec![0])]);
         let work_max = self.collapsed.work_done() + INTERNAL_MAX;
-        let entries_max = 2 * self.cached_entries() + NEW_ENTRIES_MIN;
+        let first_entries = self.cached_entries();
+        let entries_max = first_entries + first_entries.max(NEW_ENTRIES_MIN);
         let first_bytes = self.collapsed.bytes() + self.cache.bytes();
         let mut at = 0;
         while at < self.intermediate.len() {
