@@ -50,7 +50,7 @@ pub(crate) fn followed_line(followed: &Followed) -> String {
     let mut line = format!("followed: {taken} of {steps} of `{name}`; {skipped}");
     if *added_requests > 0 {
         let requests = count_with_noun(*added_requests as u64, "request");
-        line.push_str(&format!("; the trace adds {requests} to those of `[[clients]]`"));
+        line += &format!("; to follow the trace, evc allowed {requests} beyond `[[clients]]`");
     }
     line
 }

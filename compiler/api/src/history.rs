@@ -243,7 +243,7 @@ impl Report {
         let state = match self.initial_value() {
             None => "The queue begins empty. Calls with other elements do not matter.".to_owned(),
             Some(_) if *is_from_any_state => {
-                "No initial value would explain these calls.".to_owned()
+                "The violation does not depend on the value before these calls.".to_owned()
             }
             Some(value) => format!("The initial value is {value}; `--initial` sets another one."),
         };

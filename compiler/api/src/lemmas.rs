@@ -111,7 +111,7 @@ impl<'a> Checks<'a> {
         violated(counts.len() - 1)?;
         let events = counts.partition_point(|events| violated(*events).is_none());
         let (name, violation) = violated(events)?;
-        let moment = if events == 0 { "before any event" } else { "in a run" };
+        let moment = if events == 0 { "in the initial state" } else { "in a run" };
         let facts = violation_facts(&violation, reference.hir());
         Some(FalseLemma::new(name, format!("it is false {moment}"), facts, events))
     }
@@ -131,7 +131,7 @@ fn describe_refutation(
 ) -> FalseLemma {
     let subject = conjunct.map_or_else(|| "it".to_owned(), |at| format!("its conjunct {at}"));
     let moment = match (place, events.checked_sub(1)) {
-        (_, None) => "before any event".to_owned(),
+        (_, None) => "in the initial state".to_owned(),
         (None, Some(last)) => format!("after event {last} of a run"),
         (Some(place), Some(last)) => format!("{place}, in event {last} of a run"),
     };

@@ -1,9 +1,11 @@
 //! Renders the verdicts on one run as text, as JSON and as marks in a chart.
 
 use evc_chart::Palette;
-use evc_chart::sequence::Violated;
+use evc_chart::sequence::{VIOLATES_LEMMA, Violated};
 use evc_hir::Hir;
-use evc_reference::judge::{Place, Sample, Shown, Sighting, Violation};
+use evc_reference::judge::{
+    POSSIBLE_RESULTS, Place, Sample, Shown, Sighting, Violation, describe_possible_results,
+};
 use evc_reference::{Claim, Reference, Vacuity, Verdict};
 use evc_runtime::json::{write_array, write_number, write_str, write_value};
 use evc_runtime::trace::Trace;
@@ -88,14 +90,20 @@ pub fn violation_marks(title: String, violation: &Violation) -> Violated {
 /// Returns the chart mark for the lemma `name`, which is false at the last event of `trace`.
 pub fn false_lemma_marks(name: &str, trace: &Trace) -> Violated {
     let last = trace.records().last().map(|record| (record.event, name.to_owned()));
-    Violated { title: format!("violates lemma `{name}`"), events: last.into_iter().collect() }
+    Violated { title: format!("{VIOLATES_LEMMA} `{name}`"), events: last.into_iter().collect() }
 }
 
 /// Returns a phrase such as `` `x` is 3 `` for each event that shows `violation`, and for each of
 /// its variables.
 pub fn violation_facts(violation: &Violation, hir: &Hir) -> Vec<String> {
-    let fact =
-        |name: &str, value: &Shown| format!("`{name}` is {}", value.to_typed_text(name, hir));
+    let fact = |name: &str, value: &Shown| {
+        let value = value.to_typed_text(name, hir);
+        if name == POSSIBLE_RESULTS {
+            describe_possible_results(&value)
+        } else {
+            format!("`{name}` is {value}")
+        }
+    };
     let seen = violation.sightings.iter();
     let seen = seen.map(|seen| format!("{} in {}", fact(&seen.name, &seen.value), seen.event));
     seen.chain(violation.variables.iter().map(|(name, value)| fact(name, value))).collect()

@@ -53,6 +53,10 @@ pub struct Scene<'a> {
     pub violated: Option<&'a Violated>,
 }
 
+/// The start of the title of a run that violates a lemma. The label of its event is the lemma's
+/// name.
+pub const VIOLATES_LEMMA: &str = "violates lemma";
+
 /// The result of a run, usually a violated claim, with the events that show it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violated {
@@ -296,11 +300,17 @@ impl Chart {
     /// Returns the label with which the violated claim marks `event`, or `None` if the claim does
     /// not involve that event.
     pub fn mark(&self, event: u64) -> Option<String> {
+        let names = self.names_in_claim(event);
+        (!names.is_empty()).then(|| names.join(" "))
+    }
+
+    /// Returns the names that the violated claim has for `event` and for the values observed there.
+    fn names_in_claim(&self, event: u64) -> Vec<&str> {
         let seen = self.violated.iter().flat_map(|violated| &violated.events);
         let mut names: Vec<&str> =
             seen.filter(|(number, _)| *number == event).map(|(_, name)| name.as_str()).collect();
         names.dedup();
-        (!names.is_empty()).then(|| names.join(" "))
+        names
     }
 
     /// All actions of the environment, each with its row or the fold that replaces it.

@@ -365,7 +365,7 @@ pub enum Problem {
     Value {
         /// The name of the value.
         what: String,
-        /// The position within the value, and the error message.
+        /// The error message, and the position within the value.
         error: String,
     },
     /// An invalid public key.
@@ -565,7 +565,12 @@ impl Config {
             parameter.map(|(_, value)| value.clone()).or_else(|| self.meaning(name))
         };
         text::eval(expression, &names).map_err(|error| {
-            self.at(line, Problem::Value { what: what.to_owned(), error: error.to_string() })
+            let position = match error.line {
+                1 => format!("column {}", error.column),
+                _ => format!("line {}, column {}", error.line, error.column),
+            };
+            let error = format!("{} ({position} of the value)", error.message);
+            self.at(line, Problem::Value { what: what.to_owned(), error })
         })
     }
 

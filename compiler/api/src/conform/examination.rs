@@ -243,20 +243,20 @@ fn retry_in_file_order(
         search.add(line);
     }
     let Err(by_file) = search.explain(u64::MAX) else {
-        let order = "  this mismatch occurs if the lines are sorted by time; in file order, the \
-                     log matches a run\n";
+        let order = "  evc tried the lines in two orders: sorted by time, they have this mismatch; \
+                     in file order, they match a run\n";
         return Refused { refusal: by_time, answer: Answer::Unknown, order };
     };
     let is_certain =
         [&by_time, &by_file].iter().all(|it| subject::answer_for_refusal(it) == Answer::No);
     let answer = if is_certain { Answer::No } else { Answer::Unknown };
     if by_file.origin().order > by_time.origin().order {
-        let order = "  this mismatch occurs if the lines are in file order; if they are sorted \
-                     by time, a mismatch occurs earlier\n";
+        let order = "  evc tried the lines in two orders: in file order, they have this mismatch; \
+                     sorted by time, they have an earlier one\n";
         Refused { refusal: by_file, answer, order }
     } else {
-        let order = "  this mismatch occurs if the lines are sorted by time; in file order, \
-                     there is a mismatch too\n";
+        let order = "  evc tried the lines in two orders: sorted by time, they have this mismatch; \
+                     in file order, they have one too\n";
         Refused { refusal: by_time, answer, order }
     }
 }

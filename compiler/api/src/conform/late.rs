@@ -12,8 +12,8 @@ use crate::left_out::{Omission, OmissionKind};
 /// missing answer was due.
 pub(super) fn unlogged_sends_omission(logged_late: &[LoggedLate]) -> Omission {
     let incomplete = logged_late.iter().filter(|late| late.lacks_line);
-    let reason = "evc cannot rule out stale values when some sends are logged late and others \
-                  are never logged";
+    let reason = "some sends are logged late and others never, so a line with a stale value could \
+                  match an older, unlogged send";
     Omission::named(OmissionKind::Message, incomplete.map(|late| &late.name), reason)
 }
 

@@ -92,12 +92,15 @@ pub fn describe_assumed_order(Split { node, first, second }: Split, log: &Log<'_
     )
 }
 
-/// Says that the log matches, and counts its lines, as in `12 lines explained; 2 skipped`. `by` is
-/// inserted after `explained`.
+/// Says that the log matches, and counts its lines, as in
+/// `12 lines explained; 2 other lines skipped`. `by` is inserted after `explained`.
 pub fn describe_line_counts(log: &Log<'_>, by: &str) -> String {
     let Totals { stating, skipped, first_unknown } = log.reader.totals();
     let first = first_unknown.map(|it| format!(", such as {}", log.place(it))).unwrap_or_default();
-    let skipped = if skipped == 0 { String::new() } else { format!("; {skipped} skipped{first}") };
+    let skipped = match skipped {
+        0 => String::new(),
+        count => format!("; {} skipped{first}", count_with_noun(count, "other line")),
+    };
     format!(
         "the log matches a run of the specification; {} explained{by}{skipped}",
         count_with_noun(stating, "line")
@@ -109,7 +112,11 @@ pub fn describe_line_counts(log: &Log<'_>, by: &str) -> String {
 pub fn describe_faults(trace: &Trace) -> String {
     let line = |record: &Record| {
         let fault = record.fault.as_ref().or(record.offer_fault.as_ref())?;
-        Some(format!("fault at {} in event {}: {fault}\n", record.loc, record.event))
+        let moment = if record.fault.is_some() { "in" } else { "after" };
+        Some(format!(
+            "fault at {} {moment} event {} (a run-time error in the specification): {fault}\n",
+            record.loc, record.event
+        ))
     };
     trace.records().iter().filter_map(line).collect()
 }
@@ -158,8 +165,8 @@ pub fn summarise_explained_log(
     unlisted.retain(|name| log.reader.unknown().iter().all(|it| it.name.as_ref() != Some(name)));
     if !unlisted.is_empty() {
         text.push_str(&format!(
-            "the mapping has no entry for lines named {}, so they can report a state, but no \
-             event\n",
+            "the mapping has no entry for lines named {}, so evc reads only state from them, and \
+             no event\n",
             quoted_list(&unlisted)
         ));
     }

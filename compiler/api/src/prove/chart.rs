@@ -17,7 +17,7 @@ pub fn draw_failing_step(message: &str, change: &Change) -> String {
         text = tables.collect::<Vec<_>>().join("\n");
     }
     if !change.earlier.is_empty() {
-        text += "\n  Sent so far:\n";
+        text += "\n  Sent before this step:\n";
         text.extend(change.earlier.iter().map(|message| format!("    {message}\n")));
     }
     let value = |Row { name, values }: &Row| format!("`{name}` is {}", values.concat());
@@ -30,15 +30,20 @@ pub fn draw_failing_step(message: &str, change: &Change) -> String {
 
 /// Renders the table for the processes with the indices `columns`. Only process 0 takes the step.
 fn render_step_table(message: &str, change: &Change, columns: &[usize]) -> String {
-    let Change { processes, body, before, after, sends, .. } = change;
+    let Change { processes, body, parameters, before, after, sends, .. } = change;
+    let state_row = |Row { name, values }: &Row, moment: &str| Row {
+        name: format!("{name} ({moment})"),
+        values: values.clone(),
+    };
     let mut rows = vec![Row { name: String::new(), values: processes.clone() }];
-    rows.extend(before.iter().cloned());
+    rows.extend(parameters.iter().cloned());
+    rows.extend(before.iter().map(|row| state_row(row, "before")));
     if columns.contains(&0) {
         let body = body.as_ref().map(|body| format!(" {body}")).unwrap_or_default();
         let mut values = vec!["│".to_owned(); processes.len()];
         values.splice(..1, [format!("● {message}{body}")]);
         rows.push(Row { name: "receives".to_owned(), values });
-        rows.extend(after.iter().cloned());
+        rows.extend(after.iter().map(|row| state_row(row, "after")));
         let sent = |text: &String| Row { name: "sends".to_owned(), values: vec![text.clone()] };
         rows.extend(sends.iter().map(sent));
     }

@@ -181,7 +181,8 @@ pub(super) fn decisive_result(all: &[Compared]) -> Option<&Compared> {
 }
 
 /// Returns the combined answer and verdict text for the results `all`. The text names the systems
-/// that it covers, as in `proved, for the automaton that evc gives to the Rust generator`.
+/// that it covers, as in `proved, by comparing the specification with the automaton for the Rust
+/// generator`.
 ///
 /// # Panics
 /// If there is no result.
@@ -197,5 +198,6 @@ pub(super) fn combined_verdict(all: &[Compared], sources: &SourceMap) -> (Answer
     let proved = all.iter().filter(|it| it.is_proved());
     let covered: Vec<String> = proved.map(|it| it.lowering.description().to_owned()).collect();
     let automata = if covered.len() == 1 { "automaton" } else { "automata" };
-    (answer, format!("{words}, for the {automata} that evc gives to {}", join_with_and(&covered)))
+    let users = join_with_and(&covered);
+    (answer, format!("{words}, by comparing the specification with the {automata} for {users}"))
 }

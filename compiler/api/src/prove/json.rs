@@ -106,7 +106,11 @@ impl Report {
                 .flat_map(claim_entries)
                 .chain(self.interim.iter().filter_map(interim_claim_entry))
                 .collect(),
-            assumptions: self.verdicts.iter().flat_map(Verdicts::describe_assumptions).collect(),
+            assumptions: self
+                .verdicts
+                .iter()
+                .flat_map(|verdicts| verdicts.describe_assumptions(ToString::to_string))
+                .collect(),
             impossible: self.findings().map_or(&[], |findings| &findings.impossible),
             trial: self.verdicts.as_ref().map(text::describe_trial_search),
             search: self.search().map(|search| search.json()),

@@ -100,7 +100,7 @@ pub fn render_verdicts(verdicts: &Verdicts, style: &Style) -> String {
         return text;
     }
     text += &describe_failure_model(verdicts);
-    let assumed = verdicts.describe_assumptions();
+    let assumed = verdicts.describe_assumptions(describe_assumption);
     if !assumed.is_empty() {
         text += &format!("assumed: {}\n", assumed.join("; "));
     }
@@ -123,10 +123,20 @@ pub fn render_verdicts(verdicts: &Verdicts, style: &Style) -> String {
     text
 }
 
-/// Names the messages and actions that never happen, as in ``the message or action `take` ``.
+/// Describes an item of the line `assumed`, and names the kind of what would be a bare name.
+fn describe_assumption(assumption: &Assumption) -> String {
+    match assumption {
+        Assumption::Declared { name, .. } if name != FAIR_DELIVERY && name != NO_FAULTS => {
+            format!("the proposition `{name}`")
+        }
+        _ => assumption.to_string(),
+    }
+}
+
+/// Names the messages and actions that never happen, as in ``a step that handles `take` ``.
 fn describe_impossible(names: &[String]) -> String {
-    let kind = if names.len() == 1 { "message or action" } else { "messages or actions" };
-    format!("the {kind} {}", list_names(names))
+    let steps = if names.len() == 1 { "a step that handles" } else { "steps that handle" };
+    format!("{steps} {}", list_names(names))
 }
 
 /// Quotes `names` and joins them, as in `` `a`, `b` and `c` ``. A long list is cut.
@@ -139,7 +149,7 @@ fn list_names(names: &[impl AsRef<str>]) -> String {
 }
 
 /// Makes `names` the subject of a sentence, as in `` `a` is `` or `` `a` and `b` are ``.
-fn names_with_verb(names: &[&str]) -> String {
+fn names_with_verb(names: &[impl AsRef<str>]) -> String {
     format!("{} {}", list_names(names), if names.len() == 1 { "is" } else { "are" })
 }
 
@@ -175,7 +185,8 @@ fn has_assumption(judgement: &Judgement, name: &str) -> bool {
 pub fn describe_method(Verdicts { choosing_word, sources, .. }: &Verdicts) -> Option<String> {
     let word = (*choosing_word)?;
     Some(format!(
-        "path by path (symbolic execution), because the proof uses the keyword `{}` at {}",
+        "path by path through the code (symbolic execution), because the proof uses the keyword \
+         `{}` at {}",
         sources.quote(word),
         source_location(word, sources)
     ))
@@ -342,9 +353,8 @@ pub fn colour_verdict(answer: Answer, text: &str, palette: &Palette) -> String {
 fn describe_verdict(judgement: &Judgement, verdicts: &Verdicts) -> String {
     let Verdicts { deduction, sources, proof, .. } = verdicts;
     let mut failures = deduction.iter().flat_map(|deduction| &deduction.failures);
-    let assuming = assumptions_suffix(judgement);
     match &judgement.verdict {
-        Verdict::Proved => format!("proved{assuming}"),
+        Verdict::Proved => format!("proved{}", assumptions_suffix(judgement)),
         Verdict::Vacuous if judgement.assumed.is_empty() => {
             "vacuous: the assumptions contradict each other".to_owned()
         }
@@ -354,7 +364,13 @@ fn describe_verdict(judgement: &Judgement, verdicts: &Verdicts) -> String {
                 list_names(&judgement.assumed)
             )
         }
-        Verdict::NoStep => format!("vacuous: no message can be received{assuming}"),
+        Verdict::NoStep if judgement.assumed.is_empty() => {
+            "vacuous: no message can be received".to_owned()
+        }
+        Verdict::NoStep => format!(
+            "vacuous: if {} assumed, no message can be received",
+            names_with_verb(&judgement.assumed)
+        ),
         Verdict::Dependent(lemma) if lemma == OTHER_LEMMAS => format!("not proved: {HOLDS}"),
         Verdict::Dependent(lemma) => {
             format!("not proved: its proof may depend on `{lemma}`, which is not proved")
@@ -430,8 +446,8 @@ fn overturned_verdict(
         Breach::Possible(_) | Breach::Absent => {
             let violated = &judgements.get(*claim).expect("the trial has found it there").name;
             not_proved(&format!(
-                "evc withdraws its proof, because the same proof covers `{violated}`, which is \
-                 violated"
+                "it shares a proof with `{violated}`, which is violated, so evc does not trust \
+                 that proof"
             ))
         }
     }
@@ -442,7 +458,7 @@ fn overturned_verdict(
 fn explain_breach(breach: &Breach) -> String {
     match breach {
         Breach::Certain(broken) => format!(
-            "the proof does not cover the run below, which breaks {}",
+            "in the run below; evc proved the claim only under {}, which this run breaks",
             join_with_and(&name_assumptions(broken))
         ),
         Breach::Possible(unknown) => {
@@ -452,7 +468,7 @@ fn explain_breach(breach: &Breach) -> String {
                 ("these assumptions", "them")
             };
             format!(
-                "the proof relies on {}, which the run below may break\n  \
+                "in the run below; evc proved the claim only under {}, which this run may break\n  \
                  note: evc cannot evaluate {these} on a run; if the run meets {them}, please \
                  report a bug",
                 join_with_and(&name_assumptions(unknown))
@@ -469,7 +485,9 @@ fn explain_breach(breach: &Breach) -> String {
 pub fn describe_trial_search(verdicts: &Verdicts) -> String {
     let judgements = &verdicts.findings.judgements;
     let searched = match &verdicts.trial {
-        Trial::Skipped(reason) => return format!("none, because {reason}"),
+        Trial::Skipped(reason) => {
+            return format!("no search for counterexamples, because {reason}");
+        }
         Trial::Searched(searched) => searched,
     };
     let Searched { config, excluded, broken, covers_faults, statuses, refutation, .. } =
@@ -523,7 +541,7 @@ fn explain_failed_induction(
             "no step changes it, and the solver cannot derive it from the earlier lemmas\n  \
              help: if it is true, add intermediate lemmas to `{proof}`"
         ),
-        (None, _) => "it may be false before any event".to_owned(),
+        (None, _) => "it may be false in the initial state".to_owned(),
         (Some(message), None) => format!(
             "the solver cannot show that `{message}` preserves it\n  \
              help: add intermediate lemmas to `{proof}`"
@@ -536,16 +554,17 @@ fn explain_failed_induction(
         ),
     };
     if failed.is_some_and(|it| it.is_ranked) {
-        text += "\n  note: until the promised event happens, some message of the ranking must be \
-                 in flight, but here there may be none (copies of a message that has already \
-                 arrived do not count)";
+        text += "\n  note: until the claim is fulfilled, one of the messages that `ranking` lists \
+                 must be in flight, but here there may be none (duplicates of a delivered message \
+                 do not count)";
     }
     for span in unknown.iter().take(UNKNOWN_MAX) {
         let code = sources.quote(*span);
         let is_short = code.len() <= QUOTED_MAX && !code.contains('\n');
-        let value = if is_short { format!("value of `{code}`") } else { "value".to_owned() };
+        let expression = if is_short { format!("`{code}`") } else { "the expression".to_owned() };
         let place = source_location(*span, sources);
-        text += &format!("\n  note: the solver does not know the {value} at {place}");
+        text +=
+            &format!("\n  note: the solver treats {expression} at {place} as an arbitrary value");
     }
     if unknown.is_empty() && failed.is_some_and(|it| it.is_vague) {
         text += "\n  note: the solver knows only which elements a computed list has, and little \

@@ -187,7 +187,7 @@ fn search_configuration(
         excluded.push("Byzantine nodes".to_owned());
     }
     if has_fresh_restarts(&mut deployment)? {
-        excluded.push("restarts that lose state".to_owned());
+        excluded.push("state loss at restarts".to_owned());
     }
     let Deployment { analysis, mut configuration, .. } = deployment;
     let intruders = remove_non_inputs(&mut configuration);

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use evc_base::{SourceMap, Span};
 use evc_deduce::Deduction;
 use evc_driver::Analysis;
-use evc_prove::{Counterexample, Findings, Judgement, Verdict};
+use evc_prove::{Assumption, Counterexample, Findings, Judgement, Verdict};
 
 use super::interim::Failed;
 use super::runs::FalseLemma;
@@ -79,9 +79,10 @@ impl Verdicts {
         self.false_lemma.as_ref().filter(|lemma| lemma.is_subject_of(judgement))
     }
 
-    /// Returns a description of each assumption of the proof.
-    pub fn describe_assumptions(&self) -> Vec<String> {
-        let mut all: Vec<String> = self.findings.assumed.iter().map(ToString::to_string).collect();
+    /// Returns a description of each assumption of the proof. `describe` formats those that the
+    /// prover has recorded.
+    pub fn describe_assumptions(&self, describe: fn(&Assumption) -> String) -> Vec<String> {
+        let mut all: Vec<String> = self.findings.assumed.iter().map(describe).collect();
         if self.deduction.as_ref().is_some_and(|deduction| deduction.has_digests) {
             all.push("that digests never collide".to_owned());
         }

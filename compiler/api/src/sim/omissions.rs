@@ -83,7 +83,7 @@ pub(super) fn survey_omissions(survey: &Survey) -> LeftOut {
         let omission = |reason| Omission::named(OmissionKind::Claim, [claim.name], reason);
         left_out.add(match claim.refusal {
             Some(refusal) => {
-                omission(format!("evc reached no verdict in at least one run: {refusal}"))
+                omission(format!("evc reached no verdict in at least one run ({refusal})"))
             }
             None => omission(
                 "some runs have not ended, and later events could change the verdict".to_owned(),

@@ -138,7 +138,7 @@ impl Report {
             Order::Timed { seed } => ("timed", Some(seed)),
             Order::Random { seed } => ("random", Some(seed)),
             Order::Mixed { seed } => ("mixed", Some(seed)),
-            Order::Followed { seed } => ("guided", Some(seed)),
+            Order::Followed { seed } => ("trace-guided", Some(seed)),
             Order::Fifo => ("fifo", None),
             Order::Recorded => ("recorded", None),
             Order::Adversarial => ("adversarial", None),

@@ -146,7 +146,10 @@ impl Comparison {
             self.reject_upgrade(part.unwrap_or(main), &refusal.to_string());
         }
         if plan.refusals().is_empty() {
-            self.add_line("state", &Change::summary(&plan.changes()));
+            match &plan.changes()[..] {
+                [] => self.add_line("state", "none to carry over"),
+                changes => self.add_line("state", &Change::summary(changes)),
+            }
         }
         for obstacle in &plan.obstacles() {
             self.add_line("", &obstacle.to_string());
@@ -199,16 +202,18 @@ impl Comparison {
         let is_sent = |header: &Header| *header != Header::upgraded() && !header.is_restarted();
         let added = messages.only_here.iter().filter(|entry| is_sent(&entry.header));
         let added = added.map(|entry| format!("; `{entry}` is new: old nodes do not get it"));
-        let gone = messages.only_there.iter().filter(|entry| is_sent(&entry.header));
-        let gone = gone.map(|entry| {
-            let may_wait = old
-                .find_message(&entry.header)
-                .is_some_and(|it| it.direction == Direction::Internal);
-            let waits = if may_wait {
-                ", and a node cannot be upgraded while such a message is pending there"
+        let waiting_clause = |header: &Header| {
+            let may_wait =
+                old.find_message(header).is_some_and(|it| it.direction == Direction::Internal);
+            if may_wait {
+                ", and a node cannot be upgraded while such a message is waiting for it"
             } else {
                 ""
-            };
+            }
+        };
+        let gone = messages.only_there.iter().filter(|entry| is_sent(&entry.header));
+        let gone = gone.map(|entry| {
+            let waits = waiting_clause(&entry.header);
             format!("; `{entry}` was removed: new nodes do not get it{waits}")
         });
         let grown = messages.grown.iter().map(|entry| {
@@ -216,17 +221,14 @@ impl Comparison {
                 let crossing = from.table.crossing(&entry.header, &to.table);
                 let missing = crossing.expect("the message has grown").growth().missing.clone();
                 let names = Vec::from_iter(missing).join("` or `");
-                (!names.is_empty())
-                    .then(|| format!("{nodes} nodes do not get it if it uses `{names}`"))
+                (!names.is_empty()).then(|| {
+                    format!(
+                        "{nodes} nodes do not get messages that use `{names}`, which their \
+                         version of the type lacks"
+                    )
+                })
             };
-            let may_wait = old
-                .find_message(&entry.header)
-                .is_some_and(|it| it.direction == Direction::Internal);
-            let waits = if may_wait {
-                ", and a node cannot be upgraded while such a message is pending there"
-            } else {
-                ""
-            };
+            let waits = waiting_clause(&entry.header);
             let limits = [missing(new, old, "old"), missing(old, new, "new").map(|it| it + waits)];
             let limits: Vec<String> = limits.into_iter().flatten().collect();
             format!("; `{}` has a changed type: {}", entry.header, limits.join(", and "))
@@ -240,8 +242,8 @@ impl Comparison {
     fn report_downgrade(&mut self, plan: &Plan<'_>, old: &Version<'_>) {
         for refusal in plan.refusals() {
             let text = format!(
-                "impossible until `{}` is changed. That version would refuse the new state, \
-                 because {refusal}",
+                "impossible until `{}` is changed as follows. It would refuse the new state, \
+                 because from its point of view {refusal}",
                 old.system.file
             );
             self.add_line("rollback", &text);

@@ -27,15 +27,17 @@ pub(super) fn check_bound_name(deployment: &Deployment) -> Result {
 }
 
 impl Case {
-    /// Returns a clause such as ``; the bound `small` cuts off 3 states``. It is empty if
-    /// there is no bound.
+    /// Returns the clause that says how the bound has limited the search. It is empty if there is
+    /// no bound.
     pub(super) fn clause_on_bound(&self) -> String {
         let bound = self.scope.deployment.configuration.suite.bound.as_ref();
         let Some(Word { text: name, .. }) = bound else { return String::new() };
         match self.cut_states() {
-            Some(count) => {
-                format!("; the bound `{name}` cuts off {}", count_with_noun(count, "state"))
-            }
+            Some(0) => format!("; the search met no state outside the bound `{name}`"),
+            Some(count) => format!(
+                "; evc follows a run only until it leaves the bound `{name}`, which happens in {}",
+                count_with_noun(count, "state")
+            ),
             None => format!("; only states within the bound `{name}` were checked"),
         }
     }

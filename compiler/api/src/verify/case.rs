@@ -107,8 +107,8 @@ impl Case {
         });
         let schedule = match found.length {
             Length::Shortest => "shortest",
-            Length::Needed => "shortened",
-            Length::Any => "unshortened",
+            Length::Needed => "minimised",
+            Length::Any => "unminimised",
         };
         let mut drawing = Drawing {
             journal: Some(&found.journal),

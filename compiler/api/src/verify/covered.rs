@@ -59,14 +59,14 @@ pub fn describe_limit(limit: Limit) -> String {
 /// run. `open` lists the sets whose search had no verdict.
 pub fn verdict_for_all_liar_sets(answer: Answer, count: usize, open: &[Vec<Loc>]) -> String {
     let all =
-        format!("for each of the {count} sets of Byzantine nodes, under the assumptions above");
+        format!("for each of the {count} choices of Byzantine nodes, under the assumptions above");
     match (answer, open) {
         (Answer::Yes, _) => format!("verified: {all}"),
         (Answer::No, _) => format!("unreachable: {all}"),
         (Answer::Unknown, []) => unreachable!("some search had no verdict"),
         (Answer::Unknown, [first, ..]) => format!(
-            "incomplete: no verdict for {} of the {count} sets of Byzantine nodes, starting with \
-             {}",
+            "incomplete: no verdict for {} of the {count} choices of Byzantine nodes, starting \
+             with {}",
             open.len(),
             named(first)
         ),
@@ -83,6 +83,12 @@ pub fn describe_environment(network: Network) -> String {
 /// lost messages, assuming that there is at most 1 crash`.
 pub fn describe_searched_environment(network: Network) -> String {
     describe_failures(network, |failures| format!("allowing for {failures} messages"))
+}
+
+/// Describes the failures that random runs could contain, as in `on a network where messages may be
+/// delayed or lost, assuming that there is at most 1 crash`.
+pub fn describe_sampled_environment(network: Network) -> String {
+    describe_failures(network, |failures| format!("on a network where messages may be {failures}"))
 }
 
 /// Names the unlimited failures of messages in the words of `phrase`, and then the assumptions.
@@ -244,15 +250,18 @@ fn describe_crashes(count: u32, nodes: &[Loc], all: usize) -> String {
 }
 
 /// Describes the limit of `drop` lost messages and the links that may be cut, as in ``no message is
-/// lost (but the link `a:b` may be cut)``.
+/// lost (except on the link `a:b`, which may be cut)``.
 fn describe_losses(deployment: &Deployment, drop: u32) -> String {
     let lost = describe_message_limit(drop, "lost");
     let links = deployment.environment.cuts.iter().map(|[one, other]| format!("`{one}:{other}`"));
     let links: Vec<String> = links.collect();
+    let relation = if drop == Network::ANY { "also" } else { "except" };
     match &links[..] {
         [] => lost,
-        [link] => format!("{lost} (but the link {link} may be cut)"),
-        _ => format!("{lost} (but the links {} may be cut)", join_with_and(&links)),
+        [link] => format!("{lost} ({relation} on the link {link}, which may be cut)"),
+        _ => {
+            format!("{lost} ({relation} on the links {}, which may be cut)", join_with_and(&links))
+        }
     }
 }
 
@@ -344,6 +353,6 @@ pub fn liveness_conditions(
     let stopped = stopped.map(|words| if crash > 0 { words + " for good" } else { words });
     // A crash breaks connections, but the search loses their messages only within the `drop` limit.
     let kept = (links == Links::Fifo && crash > 0)
-        .then(|| "a crash by itself loses no message between nodes".to_owned());
+        .then(|| "messages in flight between nodes survive crashes".to_owned());
     [ordered, timed, few, lost, duplicated, stopped, kept].into_iter().flatten().collect()
 }

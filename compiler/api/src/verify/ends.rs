@@ -28,9 +28,9 @@ impl Case {
     pub(super) fn ends_line(&self) -> String {
         let Some(Member { runs, ended }) = self.ended_run_counts() else { return String::new() };
         let runs = evc_base::count_with_noun(runs, "random run");
-        let come = if ended == 1 { "reaches" } else { "reach" };
+        let come = if ended == 1 { "comes" } else { "come" };
         format!(
-            "ends: {ended} of {runs} {come} a state in which no step is possible; see `evc doc \
+            "ends: {ended} of {runs} {come} to a stop (finished or deadlocked); see `evc doc \
              deadlock`\n"
         )
     }

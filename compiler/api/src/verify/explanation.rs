@@ -2,8 +2,9 @@
 
 use evc_base::{count_with_noun, join_with_and};
 use evc_chart::sequence::{self, Chart};
+use evc_hir::Hir;
 use evc_reference::Claim;
-use evc_reference::judge::Violation;
+use evc_reference::judge::{FalsePart, Violation};
 use evc_search::Network;
 use evc_verify::{End, FalseLemma, Found, Length};
 
@@ -28,6 +29,20 @@ pub(super) fn render_chart_and_steps(chart: &Chart, style: &Style) -> String {
 const DROPPED_COPIES: &str = "Messages beyond the limit of `--copies` are lost, which may be the \
                               cause of this violation. To limit copies without losing messages, \
                               use a `bound` instead.\n";
+
+/// Returns the sentence that says which `part` of `conclusion` is false at the end of a run. If
+/// that is the whole conclusion, the sentence gives only the values, and is empty without any.
+fn explain_final_state(part: &FalsePart, conclusion: &str, hir: &Hir) -> String {
+    if part.text != conclusion {
+        return format!("At the end, {}.\n", part.to_typed_text(hir));
+    }
+    if part.values.is_empty() {
+        return String::new();
+    }
+    let values = part.values.iter();
+    let values = values.map(|(term, it)| format!("`{term}` is {}", it.to_typed_text(term, hir)));
+    format!("At the end, {}.\n", join_with_and(&Vec::from_iter(values)))
+}
 
 impl Case {
     /// Generates a Rust test from the counterexample, for a project that contains the specification
@@ -136,16 +151,16 @@ impl Case {
                     1 => "The last step repeats".to_owned(),
                     _ => format!("The last {steps} steps repeat"),
                 };
-                let (never, good) = if self.reference.is_convergence(claim) {
-                    ("is false again each time", " for good")
+                let (never, fulfilled) = if self.reference.is_convergence(claim) {
+                    ("is false at some point of each repetition", "stay true")
                 } else {
-                    ("never becomes true", "")
+                    ("never becomes true", "true")
                 };
-                let though = match could_keep {
+                let others = match could_keep {
                     Some(true) => format!(
-                        ", although a different choice of steps could always make it true{good}"
+                        " Other steps could still make it {fulfilled}, but this run avoids them."
                     ),
-                    Some(false) => format!(": no other step can make it true{good}"),
+                    Some(false) => format!(" No other steps could make it {fulfilled}."),
                     None => String::new(),
                 };
                 let rounds = if self.scope.deployment.configuration.forget.is_empty() {
@@ -153,7 +168,7 @@ impl Case {
                 } else {
                     " (apart from the data that `[verify.forget]` drops)"
                 };
-                format!("{repeats} forever{rounds}, and `{conclusion}` {never}{though}.")
+                format!("{repeats} forever{rounds}, and `{conclusion}` {never}.{others}")
             }
         };
         let facts = if facts.is_empty() { facts } else { format!("Here {facts}.\n") };
@@ -172,7 +187,7 @@ impl Case {
             }
             _ => format!("This run violates the {kind} `{name}`{least}."),
         };
-        let part = part.map(|part| format!("At the end, {}.\n", part.to_typed_text(hir)));
+        let part = part.map(|part| explain_final_state(part, &conclusion, hir));
         let part = part.unwrap_or_default();
         let fairness =
             self.explain_starved_action(found.end) + &self.explain_postponed_actions(found.end);

@@ -5,7 +5,7 @@ use evc_search::Limit;
 use evc_verify::{End, Found, RunCounts, Stall};
 
 use super::case::Case;
-use super::covered::{describe_searched_environment, named};
+use super::covered::{describe_sampled_environment, named};
 use super::explanation::render_chart_and_steps;
 use crate::style::Style;
 use crate::verdicts::violation_facts;
@@ -22,7 +22,8 @@ pub(crate) fn describe_coverage(RunCounts { runs, steps, calm, judged }: RunCoun
         count_with_noun(steps, "step")
     );
     if calm > 0 {
-        text.push_str(&format!("; {calm} of the runs had a final phase without failures"));
+        let runs = count_with_noun(calm, "run");
+        text.push_str(&format!("; to check liveness, {runs} had no failures towards the end"));
     }
     if 0 < judged && judged < runs {
         text.push_str(&format!("; some properties were checked on only {judged} of the runs"));
@@ -42,10 +43,10 @@ impl Case {
                 ": the same command reproduces it".to_owned()
             }
             _ if self.findings.followed.is_some() => {
-                " by following the trace: the same command reproduces it".to_owned()
+                ", using the trace as a guide: the same command reproduces it".to_owned()
             }
             _ if self.findings.is_resumed => {
-                " by resuming an earlier run. To reproduce it, repeat the command".to_owned()
+                " by continuing one of its other runs: the same command reproduces it".to_owned()
             }
             // Without `--runs`, a simulation shows the run, but looks for no cycle or stall.
             true if is_endless => format!(": `--seed {seed} --runs 1` reproduces it"),
@@ -95,12 +96,12 @@ impl Case {
     /// counterexample.
     pub(crate) fn describe_mixed_result(&self) -> String {
         let what = match self.findings.stall {
-            Some(_) => "a stall is suspected",
+            Some(_) => "a run seems to stall",
             None => "no mixed run has a violation",
         };
         format!(
             "{what}, {}{}",
-            describe_searched_environment(self.scope.bounds.given),
+            describe_sampled_environment(self.scope.bounds.given),
             self.clause_on_bound()
         )
     }

@@ -127,7 +127,9 @@ fn add_uncovered_runs(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>) {
         }
         let reason = describe_limit(limit);
         if expects_cut && !is_intended_limit(limit, &case.scope) {
-            let reason = format!("{reason}, and this limit does not come from the configuration");
+            let reason = format!(
+                "{reason}; the configuration expects an incomplete search, but not with this limit"
+            );
             left_out.add(runs("some runs", &reason));
         } else {
             left_out.add(runs("some runs", &reason).accepted_if(expects_cut));
@@ -152,7 +154,7 @@ fn add_uncovered_runs(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>) {
             .add(runs("a run with a run-time error", "a limit has ended the search for that run"));
     }
     if findings.stall.is_some() {
-        left_out.add(runs("the rest of a run", "a stall is suspected"));
+        left_out.add(runs("the rest of a run that seems to stall", "evc stopped waiting"));
     }
 }
 
@@ -166,7 +168,7 @@ fn add_unasked_questions(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>
     if scope.bounds.faults == Faults::Allowed {
         let omission = Omission::described(
             OmissionKind::Fault,
-            "all run-time errors",
+            "the check for run-time errors",
             "`--allow-faults` is given",
         );
         left_out.add(omission.accepted_if(!shows_only_faults));
@@ -188,7 +190,8 @@ fn add_unasked_questions(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>
     // With expectations, `vacuous` is a verdict that is either expected or wrong.
     if conclusion == Conclusion::Vacuous && !has_expectations {
         let names = findings.claims.iter().map(|judgement| reference.name(judgement.claim));
-        left_out.add(Omission::named(OmissionKind::Claim, names, "the verdict is `vacuous`"));
+        let reason = "the verdict `vacuous` proves nothing";
+        left_out.add(Omission::named(OmissionKind::Claim, names, reason));
     }
 }
 

@@ -77,9 +77,10 @@ pub fn check(reference: &Reference, goal: Claim, name: &str) -> Result {
         Automaton::of_violation(reference, goal).map(|automaton| automaton.form.is_liveness)
     }) {
         Ok(true) => Err(Error::input(format!(
-            "cannot search for `{name}`: after it has become true, later events can make it false"
+            "cannot search for `{name}`: `--reach` needs a goal that stays true, but later events \
+             can make `{name}` false"
         ))
-        .help("say which events make it true: `exists e : Event. …`")),
+        .help("write the goal as something that happens: `exists e : Event. …`")),
         _ => Ok(()),
     }
 }

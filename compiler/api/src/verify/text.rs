@@ -151,12 +151,12 @@ impl Case {
         );
         if let Some(alone) = findings.remarks.alone {
             let steps = count_with_noun(alone, "step");
-            text.push_str(&format!("; a preliminary analysis of each node alone took {steps}"));
+            text.push_str(&format!("; the analysis of single nodes took {steps}"));
         }
         let is_verified = findings.conclusion() == Conclusion::Verified;
         if is_verified && findings.states_needed > *states {
             text.push_str(&format!(
-                "; `--max-states {}` suffices for this search and all auxiliary ones",
+                "; `--max-states {}` suffices to repeat this result",
                 findings.states_needed
             ));
         }
@@ -340,20 +340,20 @@ impl Case {
                 );
             }
             Conclusion::Vacuous => {
-                let reasons = vacuity::vacuous_claim_clauses(std::slice::from_ref(self));
-                format!("vacuous: no property applies to any event{reasons}. {extent}")
+                format!("vacuous: {}. {extent}", vacuity::explain_vacuous_search(self))
             }
             Conclusion::Verified if !findings.claims.is_empty() => {
                 let covered = proved.unwrap_or_else(|| format!("in every state, {environment}"));
                 format!("verified: {covered}")
             }
             Conclusion::Verified => match (self.scope.bounds.faults, proved) {
-                (Faults::Violations, Some(proved)) => {
-                    format!("no properties: no run-time error occurs, {proved}")
-                }
-                (Faults::Violations, None) => {
-                    format!("no properties: no run-time error occurs in any state, {environment}")
-                }
+                (Faults::Violations, Some(proved)) => format!(
+                    "no properties: evc checked only for run-time errors, and none occurs, {proved}"
+                ),
+                (Faults::Violations, None) => format!(
+                    "no properties: evc checked only for run-time errors, and none occurs in any \
+                     state, {environment}"
+                ),
                 (Faults::Allowed, _) => format!("no properties: nothing was checked. {extent}"),
             },
         };
@@ -391,9 +391,11 @@ impl Case {
         let lying = self.findings.lying.as_ref();
         let said = |is_so: bool, words| if is_so { words } else { "" };
         [
-            said(lying.is_some(), "; Byzantine messages were tried only with values that occur in"),
-            said(lying.is_some_and(|it| !it.uses_other_places()), " the same field of"),
-            said(lying.is_some(), " other messages"),
+            said(
+                lying.is_some(),
+                "; evc built Byzantine messages only from values that honest nodes or clients send",
+            ),
+            said(lying.is_some_and(|it| !it.uses_other_places()), " in the same field"),
             said(upgrade.is_some(), "; nodes may upgrade from the old version at any time"),
             said(has_few_requests, "; clients send only the requests that `[[clients]]` allows"),
             &self.clause_on_bound(),
@@ -416,9 +418,9 @@ impl Case {
         let mut text =
             "; evc assumes that the data dropped by `[verify.forget]` does not affect behaviour"
                 .to_owned();
-        text.extend(
-            self.findings.tested_round.map(|round| format!(" (tested up to round {round})")),
-        );
+        if let Some(round) = self.findings.tested_round {
+            text.push_str(&format!(" (it tested this assumption up to round {round})"));
+        }
         text
     }
 
@@ -446,13 +448,14 @@ impl Case {
             enable.is_deadline || is_strong && !enable.after.is_empty()
         };
         if hir.enables.iter().any(may_starve) {
-            conditions.push("no timer or deadline starves a message or a fair action".to_owned());
+            let condition = "no timer or deadline holds up a message or a fair action forever";
+            conditions.push(condition.to_owned());
         }
         let is_verified = self.findings.conclusion() == Conclusion::Verified;
         let (words, link) = match self.scope.bounds.keeping {
             Keeping::Always if is_verified => ("liveness properties hold", " if"),
             Keeping::Always if conditions.is_empty() => return String::new(),
-            Keeping::Always => ("liveness is checked", " assuming that"),
+            Keeping::Always => ("for liveness only, evc assumes", " that"),
             Keeping::Possible => (
                 "for liveness, evc checks only that each property can be fulfilled from every \
                  state",
@@ -499,12 +502,12 @@ pub fn describe_status(status: &Status) -> String {
     format!("{}{details}", verdict_name(status))
 }
 
-/// Returns a phrase such as ``for the 3 values of type `Int` that occur in the runs``, for a claim
-/// that was checked only with those values.
+/// Returns a phrase such as ``, with its variables limited to the 3 values of type `Int` that occur
+/// in the runs``, for a claim that was checked only with those values.
 fn describe_tried_values(samples: &Samples) -> String {
     let mut text = String::new();
     for (at, (ty, count)) in samples.iter().enumerate() {
-        let joined = if at == 0 { " for" } else { " and" };
+        let joined = if at == 0 { ", with its variables limited to" } else { " and" };
         text.push_str(&match count {
             1 => format!("{joined} the only value of type `{ty}` that occurs in the runs"),
             _ => format!("{joined} the {count} values of type `{ty}` that occur in the runs"),

@@ -68,8 +68,8 @@ impl Case {
         let parts: Vec<String> =
             kinds.map(|(kind, names)| list_names_of_kind(kind, names)).collect();
         let extent = if certain { "never happens" } else { "not seen in this search" };
-        let but = if may_fault { ", except perhaps in steps with a run-time error" } else { "" };
-        format!("{extent}{but}: {}\n", parts.join("; "))
+        let but = if may_fault { " (not counting steps with a run-time error)" } else { "" };
+        format!("{extent}: {}{but}\n", parts.join("; "))
     }
 }
 

@@ -58,7 +58,7 @@ impl Upgrade {
         let unobserved = upgrade.unobserved(reference, &claims);
         if !unobserved.is_empty() {
             let names: Vec<_> = unobserved.iter().map(|name| format!("`{name}`")).collect();
-            text += &format!("; claims observe {} only at upgraded nodes", join_with_and(&names));
+            text += &format!("; evc checks {} only at upgraded nodes", join_with_and(&names));
         }
         text + "\n"
     }

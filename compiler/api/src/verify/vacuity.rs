@@ -14,6 +14,26 @@ use super::unreached::message_name;
 /// ``; `a` is vacuous, because …`` for the claims that are vacuous in all `cases`, one clause per
 /// reason. The result is empty if there are none.
 pub(super) fn vacuous_claim_clauses(cases: &[Case]) -> String {
+    let clause = |(reason, names): &(String, Vec<String>)| {
+        let verb = if names.len() == 1 { "is" } else { "are" };
+        format!("; {} {verb} vacuous, {reason}", join_with_and(names))
+    };
+    vacuous_claims_by_reason(cases).iter().map(clause).collect()
+}
+
+/// Explains a search in which all claims are vacuous, as in `` `a` checks nothing, because …``.
+pub(super) fn explain_vacuous_search(case: &Case) -> String {
+    let clause = |(reason, names): &(String, Vec<String>)| {
+        let verb = if names.len() == 1 { "checks" } else { "check" };
+        format!("{} {verb} nothing, {reason}", join_with_and(names))
+    };
+    let groups = vacuous_claims_by_reason(std::slice::from_ref(case));
+    Vec::from_iter(groups.iter().map(clause)).join("; ")
+}
+
+/// Returns each likely reason with the quoted names of the claims that it makes vacuous in all
+/// `cases`.
+fn vacuous_claims_by_reason(cases: &[Case]) -> Vec<(String, Vec<String>)> {
     let first = cases.first().expect("a verification has a search");
     let mut groups: Vec<(String, Vec<String>)> = Vec::new();
     for (at, judgement) in first.findings.claims.iter().enumerate() {
@@ -31,11 +51,7 @@ pub(super) fn vacuous_claim_clauses(cases: &[Case]) -> String {
             None => groups.push((reason, vec![name])),
         }
     }
-    let clause = |(reason, names): &(String, Vec<String>)| {
-        let verb = if names.len() == 1 { "is" } else { "are" };
-        format!("; {} {verb} vacuous, {reason}", join_with_and(names))
-    };
-    groups.iter().map(clause).collect()
+    groups
 }
 
 /// Returns the likely reason why a claim is vacuous, as a phrase that begins with `because` or
@@ -53,15 +69,17 @@ fn likely_vacuity_reason(case: &Case, Judgement { claim, status, .. }: &Judgemen
     match (status, output, claim) {
         (Status::Unsupposed(reason), ..) => format!("because {reason}"),
         (_, Some(output), _) => format!(
-            "probably because `{}` is an output, and an output is never `before` an event of \
-             a node",
+            "probably because `{}` is an output, and `x before y` is always false if `x` is an \
+             output and `y` an event of a node",
             message_name(hir, output)
         ),
         _ if !missing.is_empty() => {
             let verb = if missing.len() == 1 { "happens" } else { "happen" };
             format!("probably because {} never {verb}", join_with_and(&missing))
         }
-        (.., Claim::Property(_)) => "because no run produces a value to check".to_owned(),
+        (.., Claim::Property(_)) => {
+            "because the observed classes never produce the values to check".to_owned()
+        }
         (.., Claim::Refinement(_)) => {
             "because no run has a step that the refinement applies to".to_owned()
         }

@@ -231,7 +231,7 @@ impl Builder {
             record.liar.map(|liar| format!("sent by Byzantine {}", printable(liar.name()))),
         );
         if record.halted {
-            let why = if self.down.contains(&record.loc) { "crashed" } else { "halted" };
+            let why = if self.down.contains(&record.loc) { "crashed" } else { "runs no process" };
             notes.push(format!("receiver {why}"));
         }
         let to = self.lane_of.get(&record.loc).copied();

@@ -5,9 +5,10 @@
 use std::collections::BTreeSet;
 
 use anstyle::Style;
+use evc_base::join_with_and;
 
 use super::colours::terminal_style;
-use super::{Arrow, Boot, Change, Chart, End, Event, Label, Row, Sent};
+use super::{Arrow, Boot, Change, Chart, End, Event, Label, Row, Sent, VIOLATES_LEMMA};
 use crate::palette::Palette;
 use evc_deployment::columns::columns;
 
@@ -168,10 +169,24 @@ impl<'a> List<'a> {
         self.write_unnumbered_line(words.append_styled(style, change.words(self.chart)), out);
     }
 
+    /// Says what the event `number` has to do with the violated claim, if anything.
+    fn describe_mark(&self, number: u64) -> Option<String> {
+        let title = &self.chart.violated.as_ref()?.title;
+        let names = self.chart.names_in_claim(number);
+        if names.is_empty() {
+            return None;
+        }
+        if title.starts_with(VIOLATES_LEMMA) {
+            return Some(title.clone());
+        }
+        let names: Vec<String> = names.iter().map(|name| format!("`{name}`")).collect();
+        Some(format!("{} in the claim", join_with_and(&names)))
+    }
+
     /// Prints an event with its changes and sent messages. If variables of a violated claim stand
-    /// for the event, they end its line, as in `6  b receives ask from a  ← e1`.
+    /// for the event, they end its line, as in ``6  b receives ask from a  ← `e1` in the claim``.
     fn write_event(&mut self, number: u64, words: Words, out: &mut String) {
-        let mark = self.chart.mark(number);
+        let mark = self.describe_mark(number);
         let style = if mark.is_some() { self.palette.bad } else { self.palette.faint };
         let digits = number.to_string();
         let mut head = Words::default()
@@ -203,12 +218,8 @@ impl<'a> List<'a> {
     fn write_changed_variables(&self, event: &Event, out: &mut String) {
         for changed in &event.moment.changes {
             let words = Words::default().append_plain(format!("{}: ", changed.name));
-            let before = if changed.before.is_empty() {
-                String::new()
-            } else {
-                format!("{} → ", changed.before)
-            };
-            let words = words.append_styled(self.palette.faint, before);
+            let before = if changed.before.is_empty() { "(no value)" } else { &changed.before };
+            let words = words.append_styled(self.palette.faint, format!("{before} → "));
             self.write_detail_line(words.append_styled(self.palette.strong, &changed.after), out);
         }
     }
@@ -227,7 +238,8 @@ impl<'a> List<'a> {
             self.format_message(&send.label, send.colour)
                 .append_plain(format!(" to {}", to.join(", ")))
         });
-        let joined = each.reduce(|words, next| words.append_plain("; ").append_words(next))?;
+        let joined =
+            each.reduce(|words, next| words.append_plain("; sends ").append_words(next))?;
         Some(Words::default().append_plain("sends ").append_words(joined))
     }
 

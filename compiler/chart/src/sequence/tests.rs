@@ -474,7 +474,7 @@ fn who_has_halted_and_who_has_crashed_are_told_apart() {
         violated: None,
     };
     let shown = render_text(&Chart::new(&run.trace(0), &scene), None);
-    assert!(shown.contains("ask (receiver halted) ──>│ "), "{shown}");
+    assert!(shown.contains("ask (receiver runs no process) ──>│ "), "{shown}");
     assert!(shown.contains("ask (receiver crashed) ──>│\n"), "{shown}");
 }
 

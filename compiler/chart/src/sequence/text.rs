@@ -44,6 +44,10 @@ pub fn render_coloured_text(chart: &Chart, width: Option<usize>, palette: &Palet
     if let Some(violated) = &chart.violated {
         out.push_str(&format!("{bad}{}{bad:#}\n", violated.title));
     }
+    // Without rows, the chart would be only the names of the lanes, twice.
+    if chart.rows.is_empty() {
+        return out;
+    }
     out.push('\n');
     match Columns::fit_to_width(chart, width) {
         Some(columns) => Drawing { chart, columns, width, palette }.write_chart(&mut out),

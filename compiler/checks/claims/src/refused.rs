@@ -6,8 +6,8 @@ use evc_base::Span;
 use evc_reference::Reference;
 
 /// The fix that is suggested for a variable with too many values.
-pub const BOUND_IT: &str =
-    "bind the quantified variable with `observes`, or give it a lower and an upper bound";
+pub const BOUND_IT: &str = "take the quantified variable's value from an event \
+                            (`X observes v @ e`), or give it a lower and an upper bound";
 
 /// The reason why a search cannot check a claim, prefixed by a source location if there is one.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -16,8 +16,8 @@ use crate::decision::Samples;
 use crate::refused::Refused;
 
 /// The error message for a body that the states of the nodes do not decide.
-const ABOUT_EVENTS: &str = "it refers to events, but the search sees only states: store the needed \
-                            values in the observed class";
+const ABOUT_EVENTS: &str = "it refers to events, but the search checks this kind of claim on \
+                            states only: keep the values that it needs in the class after `in`";
 
 /// The cache of results for states with undelivered messages is cleared when it reaches this size.
 const TRUTHS_WITH_MESSAGES_MAX: usize = 1 << 16;

@@ -5,11 +5,11 @@ use std::rc::Rc;
 
 use evc_interp::Message;
 use evc_runtime::Loc;
-use evc_runtime::text::Written;
 
 use crate::line::Origin;
-use crate::model::Model;
+use crate::model::{Kind, Model};
 use crate::pattern::format_shortened;
+use crate::printer::Printer;
 use crate::run::Histories;
 use crate::run::entry::{Entry, Trigger};
 
@@ -40,7 +40,8 @@ pub struct Inferred {
 /// Describes an event without naming its node, as in `receives copy 1 from p`.
 pub(crate) fn describe_event(model: &Model, trigger: &Trigger) -> String {
     let shown = |message: &Message| {
-        format!("{} {}", model.name_of(message), format_shortened(Written::untyped(&message.body)))
+        let body = Printer::for_body(model, Kind::of(message)).format_value(&message.body);
+        format!("{} {}", model.name_of(message), format_shortened(&body))
     };
     match trigger {
         Trigger::Boot => "boots".to_owned(),

@@ -67,16 +67,17 @@ impl Reading {
             Self::Namesake { member, path } => (
                 "objects",
                 format!(
-                    "lines of this kind have no `${path}`, and `${member}` is an unrelated value"
+                    "lines of this kind have no `${path}`, and evc does not use `${member}` in \
+                     its place"
                 ),
                 "nested",
-                "confirm this for all lines",
+                "make that the rule for all lines",
             ),
             Self::OneEvent => (
                 "objects",
                 "the JSON objects of this line together describe one event".to_owned(),
                 "merged",
-                "read each as a separate event",
+                "read each as its own event, merged with the keys around it",
             ),
             Self::SeveralEvents => (
                 "objects",

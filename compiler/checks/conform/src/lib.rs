@@ -61,6 +61,7 @@ mod parts;
 mod pattern;
 mod payloads;
 mod precedence;
+mod printer;
 mod probes;
 mod proposal;
 mod reader;

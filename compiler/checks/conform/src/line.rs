@@ -6,6 +6,7 @@ use evc_runtime::trace::Recovery;
 
 use crate::model::{Kind, Model};
 use crate::pattern::{Pattern, format_shortened};
+use crate::printer::Printer;
 use crate::timestamp::{Timestamp, VectorClock};
 
 /// The position of a line in the log.
@@ -100,6 +101,11 @@ impl MessagePattern {
             && self.body.matches(&message.body)
     }
 
+    /// Formats the body in full.
+    pub fn format_body(&self, model: &Model) -> String {
+        Printer::for_body(model, Some(self.kind)).format_pattern(&self.body)
+    }
+
     /// Formats the pattern with `body` as the text of its body and `preposition` before its peer,
     /// as in `copy 1 from p`.
     pub fn describe(&self, model: &Model, body: &str, preposition: &str) -> String {
@@ -111,7 +117,7 @@ impl MessagePattern {
 impl Statement {
     /// Describes the statement without naming its node, as in `sends copied 1`.
     pub fn describe(&self, model: &Model) -> String {
-        self.describe_with(model, |message| format_shortened(&message.body))
+        self.describe_with(model, |message| format_shortened(&message.format_body(model)))
     }
 
     /// Describes the statement without naming its node, using `body` to format the body of its

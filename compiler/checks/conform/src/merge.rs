@@ -77,8 +77,10 @@ fn find_time_reversal(lines: &[Line]) -> Option<(&Line, &Line)> {
 fn check_vector_clocks(sorted: &[Line]) -> Result<(), LogError> {
     let Some(first) = sorted.iter().find(|line| line.vector.is_some()) else { return Ok(()) };
     let error = |line: &Line, problem: &str| {
-        let fix = "write `clock = \"seconds\"` or `\"vector\"` in the mapping";
-        let reason = format!("evc reads this timestamp as a vector clock, but {problem}; {fix}");
+        let fix = "in the mapping, write `clock = \"seconds\"`, or `clock = \"vector\"` if the \
+                   guess is right";
+        let reason =
+            format!("evc guessed that this timestamp is a vector clock, but {problem}; {fix}");
         Err(LogError { origin: line.origin, reason })
     };
     let mut latest = BTreeMap::new();

@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use evc_base::unknown_name_hint;
 use evc_interp::{Machine, Message, Messages};
 use evc_ir::{Direction, MessageId, System, Ty, TypeKind};
-use evc_runtime::{Header, Loc, Schema};
+use evc_runtime::text::Spelling;
+use evc_runtime::{Header, Loc, Schema, upgrade};
 
 use crate::probes::Probes;
 use crate::summary::Summary;
@@ -69,6 +70,8 @@ pub struct Model {
     pub(crate) probes: Probes,
     /// The kinds of the sends that may be logged after later events.
     pub(crate) late: BTreeSet<Kind>,
+    /// How to print a value whose type is unknown.
+    spelling: Spelling,
 }
 
 impl Model {
@@ -89,15 +92,20 @@ impl Model {
             let constructors = constructors.iter().map(|(name, ty)| (name.to_string(), ty.clone()));
             Some((def.name.to_string(), constructors.collect()))
         });
-        Self {
+        let mut model = Self {
             messages: messages.collect(),
             variables: root.vars.iter().map(|var| (var.name.to_string(), var.ty.clone())).collect(),
             data: data.collect(),
             probes,
             late: BTreeSet::new(),
+            spelling: Spelling::default(),
             schema,
             setting,
-        }
+        };
+        let constructors = model.data.values().flatten();
+        let constructors = constructors.map(|(name, ty)| (name.clone(), model.type_shape(ty)));
+        model.spelling = Spelling::new(constructors.collect(), model.has_only_options());
+        model
     }
 
     /// Allows sends of the given `kinds` to be logged after later events of the sending node.
@@ -223,8 +231,31 @@ impl Model {
         }
     }
 
+    /// Returns how to print the values of type `ty`, or those of an unknown type.
+    pub(crate) fn spelling_of(&self, ty: Option<&Ty>) -> Spelling {
+        ty.map_or_else(|| self.spelling.clone(), |ty| self.spelling.of_type(self.type_shape(ty)))
+    }
+
+    /// Converts `ty` to the runtime's form of types, and resolves its type parameters.
+    fn type_shape(&self, ty: &Ty) -> upgrade::Ty {
+        let part = |ty: &Ty| Box::new(self.type_shape(ty));
+        let parts = |types: &[Ty]| types.iter().map(|ty| self.type_shape(ty)).collect();
+        match self.resolve_type(ty) {
+            Ty::Tuple(types) => upgrade::Ty::Tuple(parts(types)),
+            Ty::Record(fields, types) => {
+                upgrade::Ty::Record(fields.iter().map(ToString::to_string).collect(), parts(types))
+            }
+            Ty::List(element) => upgrade::Ty::List(part(element)),
+            Ty::Bag(element) => upgrade::Ty::Bag(part(element)),
+            Ty::Signed(content) => upgrade::Ty::Signed(part(content)),
+            Ty::Map(key, value) => upgrade::Ty::Map(part(key), part(value)),
+            Ty::Sum(left, right) => upgrade::Ty::Sum(part(left), part(right)),
+            other => upgrade::Ty::Named(other.to_string()),
+        }
+    }
+
     /// Whether every sum type in messages and states is an option, `T + Unit`.
-    pub(crate) fn has_only_options(&self) -> bool {
+    fn has_only_options(&self) -> bool {
         /// Returns whether every sum type within `ty` is an option.
         fn are_all_sums_options(ty: &Ty) -> bool {
             !matches!(ty, Ty::Sum(_, right) if **right != Ty::Unit)

@@ -245,9 +245,9 @@ impl Object {
                  to use the outer one"
             ),
             Doubt::Inside => format!(
-                "this line has `{key}` only within a value that is not JSON; in the mapping, \
-                 either read that `{key}` with a group in `pattern`, or ignore it as unrelated \
-                 with `objects = \"nested\"`"
+                "this line has `{key}` only inside a value that is not JSON; in the mapping, \
+                 capture it with a regular expression in `pattern`, or, if it is unrelated, write \
+                 `objects = \"nested\"` to leave it nested and unread"
             ),
             Doubt::Cut => format!("this line ends in the middle of the value of `{key}`"),
             Doubt::Omitted => format!(
@@ -282,9 +282,9 @@ impl Object {
         };
         if is_unread {
             return Err(format!(
-                "this line has `{path}` in text that evc does not parse; in the mapping, either \
-                 read `{path}` with a group in `pattern`, or list the state variable that uses \
-                 it under `[uncompared]`"
+                "this line has `{path}` only in plain text, not as a key; in the mapping, capture \
+                 it with a regular expression in `pattern`, or skip the check of its state \
+                 variable with `[uncompared]`"
             ));
         }
         Ok(())

@@ -1,13 +1,10 @@
 //! Patterns: values with wildcards. They are needed because a line may log only some parts of a
 //! value.
 
-use std::fmt::{self, Display, Formatter};
-
 use evc_deployment::columns::printable;
 use evc_deployment::contrast::{Widths, shorten_together, shortened};
 use evc_ir::Ty;
 use evc_runtime::record::Fields;
-use evc_runtime::text::Written;
 use evc_runtime::{Loc, Map, Signed, Tok, Value, json};
 
 /// The width limits for values in a report.
@@ -50,6 +47,8 @@ pub enum Collection {
 pub struct Difference {
     /// The path of fields and components to the part, such as `.log`.
     pub path: String,
+    /// The same path, as the indices of the components.
+    pub indices: Vec<usize>,
     pub logged: Pattern,
     pub before: Pattern,
     pub after: Pattern,
@@ -252,6 +251,7 @@ impl Pattern {
         else {
             let difference = || Difference {
                 path: String::new(),
+                indices: Vec::new(),
                 logged: self.clone(),
                 before: self.value_in_same_shape(before),
                 after: self.value_in_same_shape(after),
@@ -262,8 +262,11 @@ impl Pattern {
         for (at, ((part, old), new)) in parts.iter().zip(old).zip(new).enumerate() {
             let field = fields.as_ref().and_then(|fields| fields.names().nth(at));
             let field = field.map_or((at + 1).to_string(), str::to_owned);
-            let inside =
-                |inner: Difference| Difference { path: format!(".{field}{}", inner.path), ..inner };
+            let inside = |inner: Difference| Difference {
+                path: format!(".{field}{}", inner.path),
+                indices: [&[at][..], &inner.indices].concat(),
+                ..inner
+            };
             found.extend(part.differences(old, new).into_iter().map(inside));
         }
         found
@@ -327,64 +330,14 @@ pub fn to_json(value: &Value) -> serde_json::Value {
     serde_json::from_str(&text).unwrap_or(serde_json::Value::String(text))
 }
 
-/// Formats patterns or values that a report compares with each other. Long texts are shortened so
-/// that their differences remain visible.
-pub fn format_for_comparison<T: Display>(all: impl IntoIterator<Item = T>) -> Vec<String> {
-    let texts: Vec<String> = all.into_iter().map(|it| printable(&it.to_string())).collect();
+/// Prepares the texts of patterns or values that a report compares with each other. Long texts are
+/// shortened so that their differences remain visible.
+pub fn format_for_comparison(all: impl IntoIterator<Item = String>) -> Vec<String> {
+    let texts: Vec<String> = all.into_iter().map(|text| printable(&text)).collect();
     shorten_together(&texts, WIDTHS)
 }
 
-/// Formats a single pattern or value for a report, shortening it if it is long.
-pub fn format_shortened(it: impl Display) -> String {
-    shortened(&printable(&it.to_string()), WIDTHS.differing)
-}
-
-impl Display for Pattern {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let texts = |parts: &[Self]| parts.iter().map(Self::to_string).collect::<Vec<_>>();
-        match self {
-            Self::Any => f.write_str("_"),
-            Self::Is(value) => Written::untyped(value).fmt(f),
-            Self::Size(size) => write!(f, "size {size}"),
-            Self::Product(None, parts) => write!(f, "({})", texts(parts).join(", ")),
-            Self::Product(Some(fields), parts) => {
-                let all =
-                    fields.names().zip(parts).map(|(field, part)| format!("{field} := {part}"));
-                write!(f, "{{{}}}", all.collect::<Vec<_>>().join("; "))
-            }
-            Self::Tagged(_, _) if let Some(value) = self.exact_value() => {
-                Written::untyped(&value).fmt(f)
-            }
-            Self::Tagged(Tag::Inl, part) => write!(f, "inl ({part})"),
-            Self::Tagged(Tag::Inr, part) => write!(f, "inr ({part})"),
-            Self::Tagged(Tag::Data(name), part) => write!(f, "{} ({part})", name.as_str()),
-            Self::Tagged(Tag::Signed(signer), part) => write!(f, "signed {signer} ({part})"),
-            Self::Collection(Collection::List, parts) => write!(f, "[{}]", texts(parts).join("; ")),
-            Self::Collection(Collection::Map, entries) => write_entries(entries, f),
-            Self::Collection(Collection::Bag, parts) => {
-                write!(f, "{{{}}}", texts(parts).join("; "))
-            }
-            Self::Opaque(text) => write!(f, "{text}"),
-        }
-    }
-}
-
-/// Writes the entries of a map as in `{1 -> _}`, and those of a set as in `{| 1; _ |}`.
-fn write_entries(entries: &[Pattern], f: &mut Formatter<'_>) -> fmt::Result {
-    let key_and_value = |entry: &Pattern| match entry {
-        Pattern::Product(None, parts) if let [key, value] = &parts[..] => {
-            (key.to_string(), value.clone())
-        }
-        Pattern::Is(pair) if let Some([key, value]) = pair.components() => {
-            (Written::untyped(key).to_string(), Pattern::Is(value.clone()))
-        }
-        other => (other.to_string(), Pattern::Any),
-    };
-    let pairs: Vec<(String, Pattern)> = entries.iter().map(key_and_value).collect();
-    if pairs.iter().all(|(_, value)| *value == Pattern::Is(Value::Unit)) {
-        let keys: Vec<&str> = pairs.iter().map(|(key, _)| key.as_str()).collect();
-        return write!(f, "{{| {} |}}", keys.join("; "));
-    }
-    let texts: Vec<String> = pairs.iter().map(|(key, value)| format!("{key} -> {value}")).collect();
-    write!(f, "{{{}}}", texts.join("; "))
+/// Prepares the text of a single pattern or value for a report, shortening it if it is long.
+pub fn format_shortened(text: &str) -> String {
+    shortened(&printable(text), WIDTHS.differing)
 }

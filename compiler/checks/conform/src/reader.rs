@@ -304,7 +304,9 @@ impl<'m> Reader<'m> {
         if text::has_json_field(if has_objects { &rest } else { &record.text })
             && !(record.is_guessed && has_objects)
         {
-            return Err(wrong("this line has a JSON key outside any complete object".into()));
+            let reason = "this line seems to contain broken JSON: it has a key that is not inside \
+                          a complete `{…}`";
+            return Err(wrong(reason.to_owned()));
         }
         self.file_summary_mut(file, record.number, &record.text).is_understood |= is_known;
         if !is_known && text::is_binary(&record.text) {
@@ -433,8 +435,8 @@ impl<'m> Reader<'m> {
     fn check_skipped(&self, text: &str) -> Result<(), String> {
         match self.names.iter().find(|name| text::has_value(text, name)) {
             Some(name) => Err(format!(
-                "this line seems to log `{name}`, but not under a key that evc reads; reformat \
-                 the line, or remove it from the log"
+                "this line seems to log `{name}`, but is not in a format that evc reads; write it \
+                 like the other lines, or remove it from the log"
             )),
             None => Ok(()),
         }

@@ -7,8 +7,6 @@ use std::rc::Rc;
 use evc_interp::Message;
 use evc_ir::Direction;
 use evc_runtime::Loc;
-use evc_runtime::text::Written;
-use regex::{Captures, Regex};
 
 use crate::candidates::{
     actions_that_may_send, candidates_ignoring_state, matches_state, variable_before_and_after,
@@ -17,6 +15,7 @@ use crate::explanation::{Explanation, describe_event};
 use crate::line::{Line, MessagePattern, Origin, Statement};
 use crate::model::{Kind, Model};
 use crate::pattern::{Difference, Pattern, format_for_comparison, format_shortened};
+use crate::printer::Printer;
 use crate::run::entry::{Entry, NodeState, Trigger};
 use crate::run::envelope::Envelope;
 use crate::run::late::WAITING_MAX;
@@ -161,8 +160,9 @@ impl Refusal {
             .flat_map(|(now, then)| now.variables().iter().zip(then.variables()));
         let changed = model.variables.iter().zip(values).filter(|(_, (now, then))| now != then);
         let changed: Vec<_> = changed
-            .map(|((name, _), (now, _))| {
-                format!("  {name} = {}", format_shortened(Written::untyped(now)))
+            .map(|((name, ty), (now, _))| {
+                let value = Printer::for_type(model, ty).format_value(now);
+                format!("  {name} = {}", format_shortened(&value))
             })
             .collect();
         if changed.is_empty() {
@@ -172,19 +172,8 @@ impl Refusal {
         }
         lines.extend(changed);
         lines.extend(help.map(|help| format!("help: {help}")));
-        let text: String = lines.iter().map(|line| format!("  {line}\n")).collect();
-        if model.has_only_options() { rewrite_inl_as_some(&text) } else { text }
+        lines.iter().map(|line| format!("  {line}\n")).collect()
     }
-}
-
-/// Rewrites `inl` to `some`, except in strings and tokens.
-fn rewrite_inl_as_some(text: &str) -> String {
-    let injections = Regex::new(r#""(?:[^"\\\n]|\\.)*"|`[^`\n]*`|\binl "#);
-    let word = |found: &Captures<'_>| match &found[0] {
-        "inl " => "some ".to_owned(),
-        quoted => quoted.to_owned(),
-    };
-    injections.expect("the pattern is valid").replace_all(text, word).into_owned()
 }
 
 /// Describes what `line` says and what the specification allows instead: the differences in the
@@ -247,9 +236,7 @@ fn compare_with_specification(
             let all = closest_messages(wanted, all, |sent| (&sent.message, Some(sent.to)));
             help = send_hint(run, node, wanted, place);
             alternatives.extend(all.iter().map(sends));
-            Some(format!(
-                "{node} has nothing left to send, and none of its actions sends this message"
-            ))
+            Some(format!("no send of {node} is due, and none of its actions sends this message"))
         }
         Statement::Receives(wanted) => {
             help = receipt_hint(run, node, wanted, place);
@@ -302,12 +289,13 @@ fn compare_messages(model: &Model, line: &Line, alternatives: &[Alternative]) ->
     };
     let body = |Alternative { message, .. }: &Alternative| match (wanted, &message.body) {
         (Some(wanted), Pattern::Is(value)) if wanted.kind == message.kind => {
-            wanted.body.value_in_same_shape(value)
+            let shaped = wanted.body.value_in_same_shape(value);
+            Printer::for_body(model, Some(message.kind)).format_pattern(&shaped)
         }
-        _ => message.body.clone(),
+        _ => message.format_body(model),
     };
     let bodies = format_for_comparison(
-        alternatives.iter().map(body).chain(wanted.map(|wanted| wanted.body.clone())),
+        alternatives.iter().map(body).chain(wanted.map(|wanted| wanted.format_body(model))),
     );
     let sentence = |(Alternative { verb, message, preposition }, body): (&Alternative, &String)| {
         format!("{node} {verb} {}", message.describe(model, body, preposition))
@@ -324,17 +312,20 @@ fn compare_states(model: &Model, line: &Line, candidate: &Entry) -> Comparison {
     let node = line.node;
     let mut comparison = Comparison::default();
     for (index, pattern) in &line.state {
-        let (name, _) = model.variables.get(*index).expect("a line gives variables of the model");
+        let (name, ty) = model.variables.get(*index).expect("a line gives variables of the model");
+        let printer = Printer::for_type(model, ty);
         let Some((before, after)) = variable_before_and_after(&candidate.state, *index) else {
-            comparison.logged.push(format!("{node} has {name} = {}", format_shortened(pattern)));
+            let logged = format_shortened(&printer.format_pattern(pattern));
+            comparison.logged.push(format!("{node} has {name} = {logged}"));
             comparison.possible = vec![format!("no process runs at {node}")];
             continue;
         };
-        for Difference { path, logged, before, after } in pattern.differences(&before, after) {
+        for difference in pattern.differences(&before, after) {
+            let Difference { path, indices, logged, before, after } = difference;
+            let printer = indices.into_iter().fold(printer, Printer::for_part);
+            let texts = [logged, before, after].map(|pattern| printer.format_pattern(&pattern));
             let [logged, before, after]: [String; 3] =
-                format_for_comparison([logged, before, after])
-                    .try_into()
-                    .expect("each pattern has a text");
+                format_for_comparison(texts).try_into().expect("each pattern has a text");
             comparison.logged.push(format!("{node} has {name}{path} = {logged}"));
             let earlier = match (before == after, &candidate.event) {
                 (true, _) => String::new(),
@@ -346,8 +337,8 @@ fn compare_states(model: &Model, line: &Line, candidate: &Entry) -> Comparison {
     }
     if matches_state(line, &NodeState { shown: BTreeSet::new(), ..candidate.state.clone() }) {
         comparison.help = Some(format!(
-            "the logged value is from before the latest event, but {node} has already logged the \
-             newer value"
+            "the logged value is from before the latest event; evc accepts an old value only \
+             until {node} has logged the new one"
         ));
     }
     comparison
@@ -376,14 +367,14 @@ fn send_hint(
         .any(|(entry, next)| next.event.is_some() && entry.state.unlogged.iter().any(is_wanted));
     let rule = if run.model.late.contains(&wanted.kind) {
         format!(
-            "a line cannot match a send that is already logged, or precedes a restart, or is \
-             older than the last {WAITING_MAX} unlogged sends"
+            "that send no longer counts if it is already logged, if {node} has restarted since, or \
+             if it is not among the last {WAITING_MAX} unlogged sends"
         )
     } else if is_overtaken {
         let name = &run.model.declaration(wanted.kind).name;
         format!(
-            "if the program may log a send after later events, add `late = [\"{name}\"]` to the \
-             mapping"
+            "if the program may handle further events before it logs a send, add \
+             `late = [\"{name}\"]` to the mapping"
         )
     } else {
         "each send may be logged only once, before the node's next event".to_owned()

@@ -31,13 +31,12 @@ impl fmt::Display for Gap {
                  `--bodies`"
             }
             Self::Type => {
-                "evc cannot fill some field of a Byzantine message, either because it knows no \
-                 value of the field's type (add one to `[[messages]]`), or because a type \
-                 parameter contains `Signed` (move `Signed` out of the parameter)"
+                "evc has no value for a field of a Byzantine message: add a value of its type to \
+                 `[[messages]]`, or, if a type parameter contains `Signed`, move `Signed` out of it"
             }
             Self::HonestRuns => {
-                "evc could not list all values that a Byzantine node would send if it were \
-                 honest: bound the values in `[verify.only]`"
+                "a Byzantine node may also follow the protocol, but evc could not list all values \
+                 that it then sends: bound the values in `[verify.only]`"
             }
         })
     }

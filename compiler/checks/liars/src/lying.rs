@@ -37,8 +37,8 @@ impl Lying {
         self.uses_other_places
     }
 
-    /// Describes the tried messages in a sentence, such as "`b` may send any of 6 messages at any
-    /// time (4 `vote`, 2 `ack`)".
+    /// Describes the tried messages in a sentence, such as "`b` may send at any time, choosing
+    /// among 6 different messages (4 `vote`, 2 `ack`)".
     pub fn words(&self) -> String {
         let liars: Vec<_> = self.liars.iter().map(|liar| format!("`{liar}`")).collect();
         let liars = match &liars[..] {
@@ -49,16 +49,16 @@ impl Lying {
         };
         let sent: Vec<_> = self.bodies.iter().filter(|tried| tried.count > 0).collect();
         let mut text = match &sent[..] {
-            [] => format!("evc tried no messages from {liars}"),
+            [] => format!("evc found no message for {liars} to send"),
             [Tried { header, count: 1, .. }] => {
-                format!("{liars} may send one particular `{header}` message at any time")
+                format!("{liars} may send `{header}` at any time, always with the same contents")
             }
             _ => {
                 let all: usize = sent.iter().map(|tried| tried.count).sum();
                 let counts: Vec<_> =
                     sent.iter().map(|it| format!("{} `{}`", it.count, it.header)).collect();
                 format!(
-                    "{liars} may send any of {all} messages at any time ({})",
+                    "{liars} may send at any time, choosing among {all} different messages ({})",
                     counts.join(", ")
                 )
             }

@@ -451,8 +451,9 @@ impl Translation {
                              (`forall x in xs`) or an event"
                         }
                         _ => {
-                            "the solver could give this variable a value that no run can have; \
-                             bind the variable to a value from an event, as in `X observes v @ e`"
+                            "the solver could pick a value outside this variable's type, such as \
+                             a negative `Nat`; take the value from an event, as in \
+                             `X observes v @ e`"
                         }
                     };
                     return reject_claim(span, reason);

@@ -222,7 +222,7 @@ fn report_conjecture_result(
             Some(id) => format!("for a step that handles `{}`", problem.system[id].name),
             None => "for a step that handles the boot message".to_owned(),
         },
-        Some(Condition::Initiation | Condition::Consequence) => "before any event".to_owned(),
+        Some(Condition::Initiation | Condition::Consequence) => "in the initial state".to_owned(),
     };
     (control.progress)(Progress::Fails { subject, place });
 }

@@ -268,7 +268,7 @@ pub enum ModelError {
     /// from the end of one delay to the next.
     #[error(
         "timed delays cannot be combined with crashes: a node can crash at any moment, but a \
-         timed search does not try every moment"
+         timed search jumps from one timer to the next"
     )]
     TimedCrashes,
     /// Timed delays are combined with any number of duplicates: time passes only while no message
@@ -282,13 +282,13 @@ pub enum ModelError {
     /// jumps from the end of one delay to the next.
     #[error(
         "timed delays cannot be combined with Byzantine nodes: they can send at any moment, but a \
-         timed search does not try every moment"
+         timed search jumps from one timer to the next"
     )]
     TimedLies,
     /// Timed delays are combined with clients, which send at any time.
     #[error(
         "timed delays cannot be combined with clients: they can send at any moment, but a timed \
-         search does not try every moment"
+         search jumps from one timer to the next"
     )]
     TimedRequests,
 }

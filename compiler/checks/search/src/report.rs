@@ -161,8 +161,8 @@ impl fmt::Display for Limit {
             Self::Time(max) => write!(f, "the search reached its time limit of {max} seconds"),
             Self::Endless => f.write_str("liveness properties were checked only on runs that end"),
             Self::Standstill => f.write_str(
-                "nodes can exchange messages forever, and the search fires no timer while a \
-                 message is in flight",
+                "nodes can exchange messages forever without time passing, and in such a run the \
+                 search fires no waiting timer",
             ),
             Self::Vain(steps) => {
                 write!(f, "the search found no new state in {steps} steps in a row")

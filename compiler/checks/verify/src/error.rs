@@ -30,26 +30,26 @@ pub enum VerifyError {
 pub enum Conflict {
     /// Timed delays, and nodes that crash or stop.
     #[error(
-        "`--delays timed` cannot be combined with `--crashes` or `--stops`: a node can crash at \
-         any moment, but a timed search does not try every moment"
+        "`--delays timed` cannot be combined with crashes or stops: they can happen at any moment, \
+         but a timed search jumps from one timer to the next"
     )]
     TimedCrashes,
     /// Timed delays and actions.
     #[error(
         "`--delays timed` cannot be combined with actions: an action can happen at any moment, but \
-         a timed search does not try every moment"
+         a timed search jumps from one timer to the next"
     )]
     TimedActions,
     /// Timed delays and Byzantine nodes.
     #[error(
         "`--delays timed` cannot be combined with `--byzantine`: a Byzantine node can send at any \
-         moment, but a timed search does not try every moment"
+         moment, but a timed search jumps from one timer to the next"
     )]
     TimedLiars,
     /// Timed delays and an upgrade.
     #[error(
         "`--delays timed` cannot be combined with `--from`: a node can be upgraded at any moment, \
-         but a timed search does not try every moment"
+         but a timed search jumps from one timer to the next"
     )]
     TimedUpgrade,
     /// Deadlines and `[verify.forget]`.

@@ -61,9 +61,9 @@ const NEEDS_WHOLE_STATES: &str =
     "it needs the full state, but `[verify.forget]` drops part of the state";
 
 /// Why liveness properties are not judged if an action with a deadline fails at run time.
-const DEADLINE_FAULTS: &str = "in some run, an action with a deadline has a run-time error, which \
-                               would block a real node for good: search without `--allow-faults` \
-                               to see that run";
+const DEADLINE_FAULTS: &str = "an action with a deadline can have a run-time error, which would \
+                               block a deployed node for good; to see how, run again without \
+                               `--allow-faults`";
 
 /// Searches for runs that violate claims in a scope.
 ///

@@ -85,8 +85,8 @@ impl Upgrade {
         let mut hidden = sent.iter().filter_map(|twin| self.twins.get(twin));
         let header = hidden.find(|header| observed.contains(header))?;
         Some(format!(
-            "the claim cannot observe some `{header}` messages of old nodes, because they do not \
-             fit the new type: keep the old fields and constructors for one more version"
+            "some `{header}` messages of old nodes do not fit the new type, so the claim cannot \
+             observe them: keep the old fields and constructors in that type for one more version"
         ))
     }
 

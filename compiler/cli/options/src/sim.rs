@@ -194,7 +194,7 @@ impl Arguments {
         }
         if is_mixed && !self.follow.is_empty() {
             return Err(Error::environment(
-                "the mixed schedule cannot be combined with `--follow`",
+                "`evc sim` cannot combine `--schedule mixed` with `--follow`",
             )
             .help("`evc verify --follow` makes mixed runs that follow a trace"));
         }

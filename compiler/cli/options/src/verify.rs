@@ -275,8 +275,10 @@ impl Arguments {
     /// Checks that `--search` is compatible with `--follow`, `--max-states`, `--disk` and `--part`.
     pub fn check_search_order(&self) -> evc_api::Result {
         if !self.follow.is_empty() && !matches!(self.search, Search::Auto | Search::Mixed) {
-            return Err(Error::environment("`--follow` works only with a mixed search")
-                .help("leave out `--search`"));
+            return Err(Error::environment(
+                "`--follow` makes random runs, so it works only with `--search mixed` or `auto`",
+            )
+            .help("leave out `--search`"));
         }
         if self.max_states.is_some() && matches!(self.search, Search::Mixed) {
             return Err(Error::environment(

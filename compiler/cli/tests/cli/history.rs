@@ -49,7 +49,7 @@ fn a_violation_is_shown_as_a_few_calls() {
           process 1  write 3     line 3       ├┄┄┄┄┄┄┄┄┄
           process 0  cas 1 to 2  lines 5-8      ├─┤
           process 2  read → 1    lines 11-12        ├─┤
-          No initial value would explain these calls. Dashed calls have an unknown outcome; the violation remains whether or not they take effect.
+          The violation does not depend on the value before these calls. Dashed calls have an unknown outcome; the violation remains whether or not they take effect.
         [Some(1)]
         {"command":"history","answer":"no","status":1,"file":"-","verdict":"not linearizable","summary":"-:12: not linearizable: no order explains these 2 calls","calls":[{"process":0,"key":null,"call":"cas 1 to 2","invoked":5,"completed":8},{"process":2,"key":null,"call":"read → 1","invoked":11,"completed":12}],"keys":0,"keys_in_values":false,"initial":"nil","skipped":0}
         [Some(1)]
@@ -58,7 +58,7 @@ fn a_violation_is_shown_as_a_few_calls() {
         -:8: not linearizable: no order explains these 2 calls of the key 7
           process 2  get → "ab"  lines 5-6  ├─┤
           process 0  get → "a"   lines 7-8      ├─┤
-          No initial value would explain these calls.
+          The violation does not depend on the value before these calls.
         [Some(1)]
         -:10: not linearizable: no order explains these 3 calls of the key 7
           process 0  enqueue 2    lines 3-4   ├─┤

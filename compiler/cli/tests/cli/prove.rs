@@ -86,7 +86,7 @@ fn a_proof_names_its_lemmas_and_assumptions() {
     }
     let files = Files::new("raft", RAFT);
     expect![[r#"
-        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
+        compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator and the prover
         lemma votes_remembered: proved
         lemma one_vote: proved
         lemma voters_voted: proved
@@ -103,11 +103,11 @@ fn a_proof_names_its_lemmas_and_assumptions() {
     "#]]
     .assert_eq(&files.text("prove p.evml --check election_safety", 0));
     expect![[r#"
-        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator, the variant `no-passes` and the prover
+        compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator, the variant `no-passes` and the prover
     "#]]
     .assert_eq(&files.text("prove p.evml --same", 0));
     expect![[r#"
-        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
+        compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator and the prover
         memory asked: proved
         guarantee leaders_lead: proved
         links: messages may be delayed, reordered, lost or duplicated; only `input` messages come from outside the system
@@ -132,8 +132,8 @@ fn a_missing_lemma_shows_the_step() {
     fs::remove_file(files.folder.join("p.toml")).unwrap();
     let text = files.text("prove p.evml --check single_use", 3);
     assert!(text.contains("guarantee single_use: not proved: this step may break it"), "{text}");
-    assert!(text.contains("  receives              ● token "), "{text}");
-    assert!(text.contains("\n                        p1\n"), "one process is enough: {text}");
+    assert!(text.contains("  ● token "), "{text}");
+    assert!(text.lines().any(|line| line.trim() == "p1"), "one process is enough: {text}");
     assert!(text.ends_with("not proved: 1 of 1 claim\n"), "{text}");
 }
 
@@ -149,7 +149,7 @@ fn a_guessed_lemma_completes_the_proof() {
     let (others, _) = learned.rsplit_once("let about_").expect("it has lemmas");
     files.write("proof", others);
     let text = files.text("prove p.evml", 3);
-    assert!(text.contains("\n  Sent so far:\n"), "{text}");
+    assert!(text.contains("\n  Sent before this step:\n"), "{text}");
     assert_eq!(files.read("proof"), others);
 
     let (_, guess) = text.split_once("at the end of `p.proof`, evc proves more:\n").expect(&text);
@@ -216,7 +216,7 @@ fn mistakes_in_a_proof_have_their_places() {
         text += &files.text("prove p.evml", 1);
     }
     expect![[r#"
-        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
+        compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator and the prover
         error: there is no claim `single_us`
           help: did you mean `single_use`?
         error[EV0010]: expected a definition or a claim, found a declaration that changes the system
@@ -239,7 +239,7 @@ fn mistakes_in_a_proof_have_their_places() {
                found `Bool`
           = help: to turn a `Bool` into a number, write `if b then 1 else 0`
 
-        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
+        compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator and the prover
         error[EV0314]: expected a state, found a class that does not always have one value
           ┌─ p.proof:1:34
           │

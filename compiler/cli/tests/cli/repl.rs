@@ -116,7 +116,7 @@ input ask : Shape
             minus : Int -> Int -> Int
             2 : Int
             input ask, ``ask`` : Shape
-            Shape Class, no events at location `here`
+            Shape Class, no events so far at location `here`
             {Dot}
             {Line 2}
         "#]],
@@ -143,7 +143,7 @@ fn a_class_is_fed_events_by_hand() {
         &["repl", &spec],
         script,
         expect![[r#"
-            Int Class, no events at location `here`
+            Int Class, no events so far at location `here`
               Sum = 0
             {4}
               Sum = 4
@@ -154,18 +154,18 @@ fn a_class_is_fed_events_by_hand() {
               1  add 3                {4}
               2  ``add`` 4            {7}
               3  add 6                {9}
-            1 event at location `here`
+            1 event so far at location `here`
               Sum = 4
             {4}
               Sum = 4
-            no events at location `here`
+            no events so far at location `here`
               Sum = 0
             no events
-            Int Class, no events at location `somewhere`
+            Int Class, no events so far at location `somewhere`
               Sum = 0
             {1; 12}
               Sum = 12
-            Loc Class, no events at location `here`
+            Loc Class, no events so far at location `here`
               State at <input>:12:8 = here
         "#]],
     );
@@ -195,7 +195,7 @@ item
             desk : Loc
             {n1; n2} : Loc Bag
             (1, `one`) : Int * Tok
-            Interface Class, no events at location `n1`
+            Interface Class, no events so far at location `n1`
               Sum = 0
             {total'send desk (n1, 4)}
               Sum = 4
@@ -203,11 +203,11 @@ item
               Sum = 7
               1  add 3                {total'send desk (n1, 4)}
               2  signed add 4         {total'send desk (n1, 7)}
-            Interface Class, no events at location `n2`
+            Interface Class, no events so far at location `n2`
               Sum = 0
             {total'send desk (n2, 4)}
               Sum = 4
-            (Int * Tok) Class, no events at location `n1`
+            (Int * Tok) Class, no events so far at location `n1`
               Last = (1, `one`)
             {(1, `one`)}
               Last = (2, `two`)
@@ -331,7 +331,7 @@ fn an_event_that_faults_leaves_the_states() {
     let Ended { status, out, err } = evc_reading(script.as_bytes(), &["repl", &spec]);
     assert_eq!(status, Some(1));
     expect![[r#"
-        Int Class, no events at location `here`
+        Int Class, no events so far at location `here`
           Sum = 0
         {4}
           Sum = 4
@@ -392,7 +392,7 @@ fn a_class_begins_at_a_node_that_runs_it() {
         let script = format!(":class {class}\n");
         let ended = evc_reading(script.as_bytes(), &["repl", &specification, "-c", &config]);
         assert!(
-            ended.out.contains(&format!("no events at location `{node}`\n")),
+            ended.out.contains(&format!("no events so far at location `{node}`\n")),
             "{class}: {}{}",
             ended.out,
             ended.err

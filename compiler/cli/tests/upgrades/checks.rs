@@ -34,9 +34,9 @@ fn each_rule_has_its_words() {
         version    unchanged: only comments, layout, order or claims differ
         New: status 0
         state      3 parts kept; `Latest` is carried from `Last`; `Sum` is carried from `Sum` of the previous version; `Writes : Int` begins with its initial value; `Frozen` is gone: unless it still has its initial value, it needs a `carry` or drop = ["Frozen"]
-        messages   14 unchanged; `switch : Unit` is new: old nodes do not get it; `bank audit : Int` is new: old nodes do not get it; `written : Int * Int * Int` is new: old nodes do not get it; `freeze : Unit` was removed: new nodes do not get it; `bank gossip : Int` was removed: new nodes do not get it, and a node cannot be upgraded while such a message is pending there
-        rollback   impossible until `old.evml` is changed. That version would refuse the new state, because `Sum : Int * Int` has become `Sum : Int`. To convert it: `carry Sum from Sum by \slf. \(old : Int * Int). … ;;`
-        rollback   impossible until `old.evml` is changed. That version would refuse the new state, because `Latest` is gone and `Last` is new, with the same type. If this is a new name: `carry Last from Latest ;;`. If not: drop = ["Latest"] in the configuration
+        messages   14 unchanged; `switch : Unit` is new: old nodes do not get it; `bank audit : Int` is new: old nodes do not get it; `written : Int * Int * Int` is new: old nodes do not get it; `freeze : Unit` was removed: new nodes do not get it; `bank gossip : Int` was removed: new nodes do not get it, and a node cannot be upgraded while such a message is waiting for it
+        rollback   impossible until `old.evml` is changed as follows. It would refuse the new state, because from its point of view `Sum : Int * Int` has become `Sum : Int`. To convert it: `carry Sum from Sum by \slf. \(old : Int * Int). … ;;`
+        rollback   impossible until `old.evml` is changed as follows. It would refuse the new state, because from its point of view `Latest` is gone and `Last` is new, with the same type. If this is a new name: `carry Last from Latest ;;`. If not: drop = ["Latest"] in the configuration
         Retyped: status 1
         messages   16 unchanged
         new.evml:33:13: error[EV0318]: `Sum : Int` has become `Sum : Int List`
@@ -44,14 +44,14 @@ fn each_rule_has_its_words() {
         Reduced: status 0
         state      5 parts kept; `Last` is kept unless it contains `Large`; `Frozen` is gone: unless it still has its initial value, it needs a `carry` or drop = ["Frozen"]; `Account.limit : Int` begins with its initial value
                    a running sub-process `Account` cannot go on: it has no value for `limit`. Wait until it has ended, or end it with drop = ["Accounts"] in the configuration
-        messages   15 unchanged; `bank rise : Unit` is new: old nodes do not get it; `bank wake : Unit` was removed: new nodes do not get it, and a node cannot be upgraded while such a message is pending there
+        messages   15 unchanged; `bank rise : Unit` is new: old nodes do not get it; `bank wake : Unit` was removed: new nodes do not get it, and a node cannot be upgraded while such a message is waiting for it
         rollback   possible
         Bodies: status 1
         state      6 parts kept
         new.evml:20:10: error[EV0318]: the message `bank wake` has the body `Bool` in one version and `Unit` in the other
         Back: status 0
         state      3 parts kept; `Last` is kept unless it contains `Tiny`; `Last` is carried from `Latest`; `Sum` is carried from `Sum` of the previous version; `Frozen : Bool` begins with false; `Writes` is gone: unless it still has its initial value, it needs a `carry` or drop = ["Writes"]
-        messages   14 unchanged; `freeze : Unit` is new: old nodes do not get it; `bank gossip : Int` is new: old nodes do not get it; `switch : Unit` was removed: new nodes do not get it; `bank audit : Int` was removed: new nodes do not get it, and a node cannot be upgraded while such a message is pending there; `written : Int * Int * Int` was removed: new nodes do not get it
+        messages   14 unchanged; `freeze : Unit` is new: old nodes do not get it; `bank gossip : Int` is new: old nodes do not get it; `switch : Unit` was removed: new nodes do not get it; `bank audit : Int` was removed: new nodes do not get it, and a node cannot be upgraded while such a message is waiting for it; `written : Int * Int * Int` was removed: new nodes do not get it
         rollback   possible; `Frozen` is gone: unless it still has its initial value, it needs a `carry` or drop = ["Frozen"]
     "#]].assert_eq(&(said + &check("Back", &New.text(), &Back.text())));
 }
@@ -144,7 +144,7 @@ fn a_carry_has_to_fit_both_versions() {
         carried use: status 0
         state      5 parts kept; `Count (close'base)` is carried from `Count (withdraw'base)`
         messages   16 unchanged
-        rollback   impossible until `old.evml` is changed. That version would refuse the new state, because `Count (close'base)` is gone and `Count (withdraw'base)` is new, with the same type. If this is a new name: `carry Count (withdraw'base) from Count (close'base) ;;`. If not: drop = ["Count (close'base)"] in the configuration
+        rollback   impossible until `old.evml` is changed as follows. It would refuse the new state, because from its point of view `Count (close'base)` is gone and `Count (withdraw'base)` is new, with the same type. If this is a new name: `carry Count (withdraw'base) from Count (close'base) ;;`. If not: drop = ["Count (close'base)"] in the configuration
     "#]].assert_eq(&said.concat());
 }
 
@@ -191,7 +191,7 @@ fn a_stored_signed_value_with_another_type_is_warned_of() {
         signed carry: status 0
         state      `Ballots` is carried from `Votes`
         messages   2 unchanged
-        rollback   impossible until `old.evml` is changed. That version would refuse the new state, because `Ballots` is gone and `Votes` is new, with the same type. If this is a new name: `carry Votes from Ballots ;;`. If not: drop = ["Ballots"] in the configuration
+        rollback   impossible until `old.evml` is changed as follows. It would refuse the new state, because from its point of view `Ballots` is gone and `Votes` is new, with the same type. If this is a new name: `carry Votes from Ballots ;;`. If not: drop = ["Ballots"] in the configuration
         new.evml:5:15: warning[EV0324]: a signed `(Int * Int)` in `Ballots` becomes a signed `{term : Int; slot : Int}`
         signed alike: status 0
         state      1 part kept

@@ -30,7 +30,7 @@ fn verify(name: &str, old: Option<&str>, new: &str, messages: &[&str], options: 
     let starts = ["guarantee", "invariant", "ordering", "This run", "The last", "error"];
     let lines = ended.out.lines().chain(ended.err.lines());
     let lines = lines.filter(|line| starts.iter().any(|start| line.starts_with(start)));
-    let seen = ended.out.split_once("; claims observe").and_then(|(_, rest)| rest.lines().next());
+    let seen = ended.out.split_once("; evc checks").and_then(|(_, rest)| rest.lines().next());
     let lines: String = lines.chain(seen).map(|line| format!("  {}\n", line.trim())).collect();
     format!("{name}: status {}\n{lines}", ended.status.expect("it ends by itself"))
 }
@@ -120,7 +120,7 @@ fn claims_observe_the_values_that_a_takeover_gives() {
         back: status 1
           This run ends with a run-time error in event 1 at n1: the upgrade is refused: `Writes` is gone, but may have changed since the start. To keep it: `carry … from Writes`. To lose it: drop = ["Writes"] in the configuration. No shorter run has a run-time error.
         altered: status 3
-          ordering grows: not evaluated: the claim relates several events of `Sum`, but the old version may define it differently: write the claim in terms of messages that both versions have
+          ordering grows: not evaluated: the claim relates the values of `Sum` at several events, but the old version may define it differently: write the claim in terms of messages that both versions have
           invariant small: held at each node separately
           `Sum` only at upgraded nodes
         retyped: status 1

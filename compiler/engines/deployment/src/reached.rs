@@ -74,10 +74,10 @@ impl Reached {
         if self.is_empty() {
             return String::new();
         }
+        let runs = evc_base::count_with_noun(self.runs, "run");
         let mut conditions = Vec::new();
         for ConditionCount { condition, reached, not_evaluated } in &self.conditions {
-            let mut words =
-                format!("`{condition}` in {}", evc_base::count_with_noun(*reached, "run"));
+            let mut words = format!("`{condition}` in {reached} of {runs}");
             if *not_evaluated > 0 {
                 words.push_str(&format!(" (not evaluated in {not_evaluated})"));
             }
@@ -86,18 +86,13 @@ impl Reached {
         let mut rarest: Vec<&HandlerCount> = self.handlers.iter().collect();
         rarest.sort_by_key(|handler| handler.reached);
         rarest.truncate(RAREST_HANDLERS);
-        let words = |it: &HandlerCount| {
-            format!(
-                "`on {}` of `{}` in {}",
-                it.on,
-                it.process,
-                evc_base::count_with_noun(it.reached, "run")
-            )
+        let words = |HandlerCount { process, on, reached }: &HandlerCount| {
+            format!("`on {on}` of `{process}` in {reached} of {runs}")
         };
         let handlers: Vec<String> = rarest.into_iter().map(words).collect();
         let mut text = String::new();
         for (title, items) in
-            [("conditions reached", conditions), ("least reached handlers", handlers)]
+            [("conditions reached", conditions), ("handlers reached least often", handlers)]
         {
             if !items.is_empty() {
                 text.push_str(&format!("{title}: {}\n", items.join(", ")));

@@ -71,7 +71,8 @@ pub(crate) use range::Occurring;
 use related::Relations;
 pub use unknown::{Demand, Unknown};
 pub use verdict::{
-    FalsePart, Obstacle, Place, Sample, Shown, Sighting, Supposition, Vacuity, Verdict, Violation,
+    FalsePart, Obstacle, POSSIBLE_RESULTS, Place, Sample, Shown, Sighting, Supposition, Vacuity,
+    Verdict, Violation, describe_possible_results,
 };
 
 /// The maximum number of expressions that are evaluated for one property.

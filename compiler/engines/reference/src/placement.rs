@@ -52,8 +52,8 @@ impl ForeignStates {
         let Self { class, .. } = self;
         let nodes = self.node_names();
         format!(
-            "`{class}` includes a state that `main` does not run at {nodes}; evc computed it as \
-             if it ran there"
+            "`{class}` uses a state variable that `main` does not give to {nodes}; evc computed \
+             the value that it would have there"
         )
     }
 
@@ -61,8 +61,8 @@ impl ForeignStates {
     /// these states keep their initial values.
     pub fn rejection_reason(&self) -> String {
         format!(
-            "`{}` includes a state that `main` does not run at {}, and the verdict depends on that \
-             state: restrict it to the nodes that run it, and give the others a default, as in \
+            "the verdict depends on a state variable in `{}` that `main` does not give to {}: \
+             restrict the variable to the nodes that have it, and give the others a default, as in \
              `(X @ nodes) ? (\\slf. {{0}})`",
             self.class,
             self.node_names()

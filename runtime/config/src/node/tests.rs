@@ -91,10 +91,11 @@ fn missing_and_wrong_values_are_named() {
     let missing = "c.toml: no value for the parameter `w`; add `w = \"…\"` to [parameters]";
     assert_eq!(text(&["w"]), missing);
     let wrong = text(&["x"]);
-    assert!(wrong.starts_with("c.toml:2: in the value of the parameter `x`: 1:"), "{wrong}");
+    assert!(wrong.starts_with("c.toml:2: in the value of the parameter `x`: "), "{wrong}");
     assert_eq!(text(&["w", "x"]), format!("{wrong}\n{missing}"));
     let late = text(&["y", "z"]);
-    assert!(late.starts_with("c.toml:4: in the value of the parameter `y`: 1:1: "), "{late}");
+    assert!(late.starts_with("c.toml:4: in the value of the parameter `y`: "), "{late}");
+    assert!(late.ends_with(" (column 1 of the value)"), "{late}");
 }
 
 #[test]

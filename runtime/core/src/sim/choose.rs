@@ -114,8 +114,8 @@ pub struct Divergence {
 impl fmt::Display for Divergence {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.line {
-            Some(line) => write!(f, "the run leaves the trace at line {line}")?,
-            None => f.write_str("the run ends with other totals than the trace")?,
+            Some(line) => write!(f, "the replay differs from the trace at line {line}")?,
+            None => f.write_str("the replay ends with other totals than the trace")?,
         }
         write!(f, "\n  recorded  {}", self.recorded)?;
         match &self.made {

@@ -115,7 +115,7 @@ async fn wrong_initial_messages_are_named_with_their_line() {
     assert_eq!(error.to_string(), "test.toml:11: the body of ``start`` is not of type Int");
     let error = refused(&post("start", "1 +"), "a").await;
     let text = error.to_string();
-    assert!(text.starts_with("test.toml:11: in the value of the message `start`: 1:"), "{text}");
+    assert!(text.starts_with("test.toml:11: in the value of the message `start`: "), "{text}");
 }
 
 #[tokio::test]

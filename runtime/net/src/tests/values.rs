@@ -456,8 +456,8 @@ async fn initial_messages_are_signed_by_clients_only() {
     assert_eq!(receive(&mut client).await, "b heard signed client 5");
     nodes.stop().await;
     let refused = try_start(&message("signed a 5"), &["b"], None).await.err().unwrap();
-    let expected = "test.toml:12: in the value of the message `pass`: 1:1: only `a` itself can sign \
-                    its values";
+    let expected = "test.toml:12: in the value of the message `pass`: only `a` itself can sign its \
+                    values (column 1 of the value)";
     assert_eq!(refused.to_string(), expected);
     let header = Header::new(["pass"]);
     assert!(Messages::new().message(&header, &Value::Int(5)).is_err());

@@ -53,9 +53,9 @@ fn chart() -> Chart {
 #[test]
 fn each_step_is_told_with_what_it_changed() {
     expect![[r#"
-        2  n1 receives begin 7; sends ballot 7 to n1, n2; hint to n2
+        2  n1 receives begin 7; sends ballot 7 to n1, n2; sends hint to n2
            hint to n2 is lost
-        3  n2 receives ballot 7 from n1  ← e1
+        3  n2 receives ballot 7 from n1  ← `e1` in the claim
               Seen: [] → [7]
               Round.done: false → true
               sends chosen [0; 1; 2; 3; 4; 5; 6; 7; 8; 9; 10; 11; 12; 13; 14; 15; 16; 17; 18; 19; 20; 21; 22; 23; 24; 25; 26; 27; 28; 29; 30; 31; 32; 33; 34; 35; 36; 37; 38; 39] to client
@@ -63,7 +63,7 @@ fn each_step_is_told_with_what_it_changed() {
               Seen: [] → [0; 1; 2; 3; 4; 5; 6; 7; 8; 9; 10; 11; 12; 13; 14; 15; 16; 17; 18; 19]
            n2 crashed
            n2 recovered
-        5  n2 receives begin 8  ← e2
+        5  n2 receives begin 8  ← `e2` in the claim
               Seen: [] → [8]
     "#]]
     .assert_eq(&render_steps(&chart(), &Palette::PLAIN));

@@ -159,8 +159,8 @@ impl Translation<'_> {
             ExprKind::Local(id, _) if self.events.contains(&id) => Ok(id),
             _ => self.reject(
                 expr.span,
-                "the search cannot use an event that is the result of an expression: bind the \
-                 event with `exists` or `forall`",
+                "the search needs an event variable here, not a computed event: quantify over the \
+                 event itself, as in `forall e : Event`",
             ),
         }
     }

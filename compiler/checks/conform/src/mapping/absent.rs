@@ -43,9 +43,9 @@ impl Mapping {
             let Some(place) = self.find_unread_occurrence(line, indexed) else { continue };
             if place.is_text {
                 return Err(format!(
-                    "this line has `{path}` only within the value of `{}`; in the mapping, \
-                     either read that `{path}` with a group in `pattern`, or ignore it as \
-                     unrelated with `objects = \"nested\"`",
+                    "this line has `{path}` only inside the value of `{}`; in the mapping, \
+                     capture it with a regular expression in `pattern`, or, if it is unrelated, \
+                     write `objects = \"nested\"` to leave it nested and unread",
                     place.path
                 ));
             }
@@ -88,7 +88,7 @@ impl Namesake {
     /// fix.
     pub fn error_message(&self) -> String {
         let Self { path, member, .. } = self;
-        let other = "or `objects = \"nested\"` to ignore the key as unrelated";
+        let other = "or, if it is unrelated, `objects = \"nested\"` to leave it nested and unread";
         let keys = member.split('.').map(|key| if is_index(key) { "*" } else { key });
         let each = Vec::from_iter(keys).join(".");
         if each == *member {
@@ -98,8 +98,8 @@ impl Namesake {
             );
         }
         format!(
-            "this line has `{path}` only inside an array; in the mapping, write `[${each}]` to \
-             read all items, `${member}` to read one item, {other}"
+            "this line has `{member}` where the mapping expects `{path}`; in the mapping, write \
+             `[${each}]` to read all items, `${member}` to read this item, {other}"
         )
     }
 }

@@ -284,7 +284,7 @@ impl<'a> Filler<'a> {
     fn look_up_field(&mut self, path: &str, span: Span) -> Filled<Option<&'a Json>> {
         let indexed = self.with_current_indices(path);
         if wildcard_arrays(&indexed).next().is_some() {
-            let message = "a path with `*` must be inside a collection with one element";
+            let message = "a path with `*` must be inside the only item of a list, bag, set or map";
             let help = "write it as in `[$changes.*.id]`, or read one item with an index";
             return Err(Diagnostic::error(codes::SYNTAX, span, message).help(help).into());
         }

@@ -60,13 +60,13 @@ impl<'h> Evaluator<'h> {
         };
         let found = match unit {
             Unit::Theorem(lemma, parts) => {
-                self.explore_paths("from its premises", premises, &|this| {
+                self.explore_paths("from the available lemmas", premises, &|this| {
                     this.require_theorem(lemma, parts);
                     Ok(())
                 })
             }
             Unit::Start => {
-                self.explore_paths("before any event", premises, &Self::check_initial_state)
+                self.explore_paths("in the initial state", premises, &Self::check_initial_state)
             }
             Unit::Contract(lemma) => {
                 let own = &self.outline.lemmas[lemma];

@@ -107,9 +107,9 @@ fn functions(definitions: &str, proof: &str) -> Texts {
 fn invariants_hold_at_the_start_and_after_each_step() {
     let right = proved_counter();
     right.gives("proved");
-    right.with("\\slf. 0", "\\slf. ~1").gives("natural fails before any event");
+    right.with("\\slf. 0", "\\slf. ~1").gives("natural fails in the initial state");
     right.with("else 1", "else 0").gives("sent fails for a step that handles `go`");
-    right.with("e => n > 0", "e => n > 1").gives("positive fails from its premises");
+    right.with("e => n > 0", "e => n > 1").gives("positive fails from the available lemmas");
     right
         .with("value-at P'state a >= 0", "forall b : Loc. value-at P'state a >= value-at P'state b")
         .gives("at `natural`: a lemma can read the state of only one node");
@@ -173,8 +173,8 @@ fn hooks_write_ghost_state() {
          guarantee below latest",
     );
     right.gives("proved");
-    right.with("ghost false", "ghost (n = 1)").gives("below fails before any event");
-    right.with("ghost 0", "ghost unset").gives("latest fails before any event");
+    right.with("ghost false", "ghost (n = 1)").gives("below fails in the initial state");
+    right.with("ghost 0", "ghost unset").gives("latest fails in the initial state");
     right
         .with("last slf = s + n", "last slf = s")
         .gives("latest fails for a step that handles `go`");
@@ -213,7 +213,7 @@ fn a_theorem_has_only_its_premises() {
          guarantee weaker",
     );
     right.gives("proved");
-    right.with("[sent]", "[]").gives("weaker fails from its premises");
+    right.with("[sent]", "[]").gives("weaker fails from the available lemmas");
     right.with("(n > 0) (n >= 0)", "(n > 1) (n >= 0)").gives("weaker fails");
     right.with("(n > 0) (n >= 0)", "(n > 0) (n > 1)").gives("weaker fails");
     right.with("natural sent seen", "natural seen").gives("at `sent`: expected an earlier lemma");
@@ -224,13 +224,13 @@ fn a_theorem_does_not_help_its_own_premise() {
     let circle = "let wrong = forall a : Loc. value-at P'state a > 0 ;;
         let again = follows [wrong] (forall a : Loc. value-at P'state a >= 1) ;;
         guarantee wrong again";
-    counter().and(circle).gives("wrong fails before any event");
+    counter().and(circle).gives("wrong fails in the initial state");
     let through_a_contract = "import assert
         parameter k : Int
         let wrong = assert (k > 0) ;;
         let same = follows [wrong] (forall n : Int. ensures (gain n) (\\_. assert (k > 0))) ;;
         guarantee wrong same";
-    counter().and(through_a_contract).gives("wrong fails before any event");
+    counter().and(through_a_contract).gives("wrong fails in the initial state");
 }
 
 #[test]
@@ -486,7 +486,7 @@ fn liars_forge_no_signature() {
 #[test]
 fn all_locations_may_lie() {
     functions("", "import assert let some = exists a : Loc. assert (!(lies a)) ;; guarantee some")
-        .gives("some fails before any event");
+        .gives("some fails in the initial state");
 }
 
 /// `Keeper` would fault anywhere but at `boss`. It does not run there, so `Count` reaches 2.

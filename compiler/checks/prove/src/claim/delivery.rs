@@ -27,8 +27,9 @@ fn check_stmt(system: &System, stmt: &Stmt) -> Translated<()> {
         ),
         StmtKind::Send { message, .. } if system[*message].is_restart() => reject_claim(
             stmt.span,
-            "a liveness proof by `ranking` needs each message to arrive, but a node rejects a \
-             restart message that another node sends; send an `internal` message instead",
+            "a liveness proof by `ranking` needs each message to arrive, but this code sends the \
+             restart message, which no node accepts from another node; send an `internal` message \
+             instead",
         ),
         StmtKind::Send { .. }
         | StmtKind::Perform(_)

@@ -47,8 +47,8 @@ impl Translation {
             return reject_claim(property.class.span, reason);
         }
         if is_transient(&self.hir, &property.class) {
-            let reason = "proofs support only states that exist for a node's whole run; define \
-                          this state outside `>>=`, `until`, `Once` and `Local`";
+            let reason = "proofs support only state variables that exist for a node's whole run; \
+                          define this one outside `>>=`, `until`, `Once` and `Local`";
             return reject_claim(property.class.span, reason);
         }
         let state = self.stored_state_function(property)?;

@@ -84,8 +84,9 @@ impl Translation {
         if let Some(deadline) = self.hir.enables.iter().find(|enable| enable.is_deadline) {
             return reject_claim(
                 deadline.class.span,
-                "a liveness proof by `ranking` needs each message to arrive, but an action with \
-                 this deadline may block messages forever; check the claim with `evc verify`",
+                "a liveness proof by `ranking` does not support deadlines, because an action that \
+                 is always due could keep its node from handling messages; check the claim with \
+                 `evc verify`",
             );
         }
         // A lemma may have inner universal events, so a later event could make it false again.

@@ -124,10 +124,7 @@ impl fmt::Display for Report {
                 write!(f, "violated after {length}: the run ends without fulfilling the claim")?;
             }
             End::Fulfilled(outcome) => {
-                write!(
-                    f,
-                    "fulfilled despite the attack: {outcome} fulfils the claim after {length}"
-                )?;
+                write!(f, "fulfilled despite the attack, by {outcome} after {length}")?;
             }
         }
         if let End::Open = self.end {
@@ -140,7 +137,7 @@ impl fmt::Display for Report {
             write!(f, "\n  the attack repeats itself after {}", format_step_count(period as u64))?;
         }
         if let Some(defeat) = &self.defeat {
-            write!(f, "\n  the attacker stops interfering: {defeat}")?;
+            write!(f, "\n  the attacker tries to keep two outcomes possible, but {defeat}")?;
         }
         if let [first, ..] = self.essential[..] {
             let names: Vec<String> = self.essential.iter().map(|loc| format!("`{loc}`")).collect();
@@ -148,15 +145,15 @@ impl fmt::Display for Report {
             let which = if self.essential.len() == 1 { "node" } else { "any one of" };
             write!(
                 f,
-                "\n  in a test run, the claim stays unfulfilled if {which} {names} stops: try \
+                "\n  with {which} {names} stopped, a trial run did not fulfil the claim: try \
                  `--crash-at {first}@0`"
             )?;
         }
         if self.faults > 0 {
             write!(
                 f,
-                "\n  a run-time error occurs in {}: `--chart` shows where",
-                format_step_count(self.faults)
+                "\n  a run-time error occurs in {} of the steps: `--chart` shows where",
+                self.faults
             )?;
         }
         Ok(())

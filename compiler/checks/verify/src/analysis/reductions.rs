@@ -29,7 +29,7 @@ use crate::verdicts::findings::{Reduced, Remarks};
 
 /// The reason that is reported for missing reductions if no attempt at the local analysis has
 /// succeeded.
-const UNANALYSED: &str = "the preliminary analysis of each node alone reached a limit";
+const UNANALYSED: &str = "the required analysis of single nodes reached a limit";
 
 /// The reductions that are enabled and sound for a system and its claims.
 #[derive(Default)]

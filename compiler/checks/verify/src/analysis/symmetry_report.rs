@@ -101,8 +101,8 @@ fn describe_obstacle(
     };
     match obstacle {
         Obstacle::Beginning(one, other) => format!(
-            "{one} and {other} differ in their initial messages or allowed failures, or one of \
-             them handles no message"
+            "{one} and {other} are not interchangeable (they differ in initial messages or allowed \
+             failures, or one handles no message)"
         ),
         Obstacle::Step { one: (one, msg), other: (other, image) } => {
             let place = place(*one, msg, false);

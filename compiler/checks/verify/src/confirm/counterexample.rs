@@ -8,7 +8,7 @@ use evc_deployment::history::Journal;
 use evc_hir::{Fairness, MessageId};
 use evc_interp::Message;
 use evc_reference::judge::{Shown, Violation};
-use evc_reference::{Claim, Run, Verdict};
+use evc_reference::{Claim, Run, Vacuity, Verdict};
 use evc_runtime::Loc;
 use evc_runtime::trace::{Happening, Incident, Summary, Trace};
 use evc_search::{Choice, Delays, Network, ViolatingRun};
@@ -147,6 +147,12 @@ impl Task<'_> {
         match self.reference.judge(run, &[claim]).pop().expect("each claim gets a verdict") {
             Verdict::Violated(violation) => Ok(violation),
             Verdict::NotEvaluated(obstacle) => Err(Refused::new(obstacle)),
+            Verdict::Vacuous(Vacuity::Supposition(supposition, violation)) => {
+                Err(Refused::new(format!(
+                    "the counterexample that the search found does not count, because \
+                     {supposition}{violation}"
+                )))
+            }
             verdict => Err(Refused::new(format!(
                 "the search found a possible counterexample, but on that run the claim is {verdict}"
             ))),

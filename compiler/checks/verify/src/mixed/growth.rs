@@ -268,11 +268,11 @@ fn describe_growth(
     part: &Part,
     Grown { size, steps, is_longer }: &Grown,
 ) -> String {
-    let run = format!("in a run of {steps} steps");
+    let run = format!("in a random run of {steps} steps");
     let reached = if *is_longer {
-        format!("to {} values {run}", size.parts)
+        format!("(to {} values {run})", size.parts)
     } else {
-        format!("to the number {} {run}", size.number)
+        format!("(to {} {run})", size.number)
     };
     let deployment = &task.deployment;
     match part {
@@ -282,8 +282,8 @@ fn describe_growth(
             size.number
         ),
         Part::Body(header) => format!(
-            "the contents of `{header}` messages grow {reached}: bound them in `[verify.only]`, or \
-             let the search forget old rounds with `[verify.forget]`"
+            "the contents of `{header}` messages keep growing {reached}: bound them in \
+             `[verify.only]`, or let the search forget old rounds with `[verify.forget]`"
         ),
         Part::Variable(name, node) => {
             let sources = &deployment.analysis.sources;
@@ -294,11 +294,11 @@ fn describe_growth(
             let is_open =
                 deployment.configuration.clients.iter().any(|client| client.times.is_none());
             let inputs = if is_open {
-                " or with `times` in `[[clients]]`"
+                ", limit the requests with `times` in `[[clients]]`"
             } else if lies == Network::ANY && !deployment.liars.is_empty() {
-                " or with `--lies`"
+                ", limit the Byzantine messages with `--lies`"
             } else if duplicate == Network::ANY {
-                " or with a number for `--dup`"
+                ", limit the duplicates with a number for `--dup`"
             } else {
                 ""
             };
@@ -310,7 +310,7 @@ fn describe_growth(
                      `[verify.forget]`"
                 )
             };
-            format!("`{name}` at `{node}`{place} grows {reached}: {bound}")
+            format!("`{name}` at `{node}`{place} keeps growing {reached}: {bound}")
         }
     }
 }

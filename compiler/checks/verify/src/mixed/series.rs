@@ -51,10 +51,10 @@ const GENERATION_MIN: u64 = 2 * LARGEST_BLOCK;
 
 /// Why a liveness property is not evaluated.
 const INCOMPLETE_RUNS: &str =
-    "it needs a run that has a final phase without failures, and no mixed run had one";
+    "it needs a run that ends with a period without failures, and no mixed run did";
 
 /// Why a liveness property is not evaluated if there is a bound on states.
-const CUT_RUNS: &str = "it needs a run that stays inside the bound and has a final phase without \
+const CUT_RUNS: &str = "it needs a run that stays inside the bound and ends with a period without \
                         failures, and no mixed run did both";
 
 /// Why a claim is not evaluated if a limit is hit before the first run.

@@ -26,8 +26,8 @@ pub(crate) fn require_witness_runs(task: &Task<'_>, findings: &mut Findings) -> 
             && has_ignored_hypotheses(&task.reference, judgement.claim)
             && !has_witness_run(task, judgement.claim)?
         {
-            let reason = "no run violates it, but it may be vacuous: evc found no run in which the \
-                          claim applies and its assumptions hold";
+            let reason = "no run violates it, but it may be vacuous: evc found no run that both \
+                          tests the claim and satisfies its assumptions";
             judgement.status = Status::NotEvaluated(reason.into());
         }
     }

@@ -39,8 +39,9 @@ mod application;
 const PROGRESS_STATES: usize = 256;
 
 /// Why some claims cannot be judged on infinite runs.
-const AGAIN_AND_AGAIN: &str = "the verdict depends on whether something happens infinitely often, \
-                               which the search cannot check: use `convergence`";
+const AGAIN_AND_AGAIN: &str = "the verdict depends on whether an event recurs forever, and the \
+                               search cannot check that; to say that something eventually stays \
+                               true, use `convergence`";
 
 /// The label of a step after which the run would violate the claim if it ended.
 const OPENS: LabelId = LabelId::new(0);
@@ -223,7 +224,7 @@ impl<'a> Search<'a> {
         let is_due = visited.is_multiple_of(PROGRESS_STATES);
         check_search_limit(&progress, states_max, is_due, meter).map_or(Ok(()), |limit| {
             let has_causes = self.claim.violation.automaton.form.has_causes;
-            let cause = if has_causes { "`before`" } else { "this property" };
+            let cause = if has_causes { "a claim with `before`" } else { "this claim" };
             let ended = match limit {
                 Limit::States(max) => {
                     format!("reached its limit of {}", count_with_noun(max, "state"))

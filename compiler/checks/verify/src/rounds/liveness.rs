@@ -23,8 +23,8 @@ use crate::verdicts::findings::{Ending, Environment, Role, Searched};
 
 /// Why some claims cannot be violated by runs that end.
 const AFTER_SOME_EVENT: &str = "only an infinite run could violate this claim, and the search \
-                                cannot rule that out: to say that something eventually stays true, \
-                                use `convergence`";
+                                cannot tell whether one does; to say that something eventually \
+                                stays true, use `convergence`";
 
 /// Explores the state graph, and looks for a complete run that violates a claim of `round`.
 pub(crate) fn run_liveness_round(

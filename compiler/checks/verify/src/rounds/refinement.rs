@@ -186,8 +186,8 @@ impl Refinement {
             }
             Verdict::Unshown(_, limit) => {
                 searched.limit = Some(meter.reason(limit));
-                let reason = "the claim may be violated, but the search reached a limit before it \
-                              found a counterexample";
+                let reason = "the search found signs of a violation, but reached a limit before it \
+                              could build a counterexample";
                 Evidence::Unknown(fault.unwrap_or_else(|| Refused::new(reason)))
             }
             Verdict::Violated(run) => {

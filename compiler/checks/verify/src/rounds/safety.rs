@@ -312,8 +312,8 @@ impl Safety {
     fn report_unshown(&mut self, violation: Violation, searched: &mut Searched) {
         let claim = self.violated_claim(&violation);
         if let Some((_, evidence)) = searched.claims.iter_mut().find(|(it, _)| Some(*it) == claim) {
-            let reason = "the claim may be violated, but the search reached a limit before it \
-                          found a counterexample";
+            let reason = "the search found signs of a violation, but reached a limit before it \
+                          could build a counterexample";
             *evidence = Evidence::Unknown(Refused::new(reason));
         }
         if let (Violation::Fault(fault), Role::Safety(reduced)) = (violation, &mut searched.role) {

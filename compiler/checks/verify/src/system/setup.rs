@@ -191,8 +191,8 @@ impl Setup<'_> {
             Delays::Any => Ok((to, msg, 0)),
             Delays::Timed if at.start() == at.end() => Ok((to, msg, *at.start())),
             Delays::Timed => Err(other_error(format!(
-                "timed delays cannot be combined with `at = \"{}..{}\"`, because a timed search \
-                 does not try every moment: set a single time for the message to `{to}`",
+                "timed delays need a single time for the message to `{to}`, not the range \
+                 `at = \"{}..{}\"`",
                 at.start(),
                 at.end()
             ))),

@@ -55,7 +55,7 @@ pub(super) fn silence_obstacle(
     let need = match always.events {
         0 | 1 if always.is_safe_at_one_event && at_boot.is_safe_at_one_event => return None,
         SEVERAL.. if *novelty == Novelty::Altered => {
-            format!("the claim relates several events of `{name}`")
+            format!("the claim relates the values of `{name}` at several events")
         }
         _ if always.is_monotone => return None,
         _ => format!("the claim needs the values of `{name}` at old nodes"),

@@ -35,7 +35,7 @@ impl Cause {
     pub(super) fn explanation(self, name: &str) -> String {
         let problem = match self {
             Self::Moved(node) => format!(
-                "`{node}` does not run `{name}` in the same way in both versions, so evc cannot \
+                "the two versions differ in whether or how `{node}` runs `{name}`, so evc cannot \
                  follow that state across an upgrade"
             ),
             Self::NotKept => format!(

@@ -29,7 +29,7 @@ use crate::verdicts::first_limit::FirstLimit;
 use crate::verdicts::unreached::Unreached;
 
 /// Why a liveness property is vacuous with a bound.
-const ONLY_CUT_RUNS: &str = "no complete run stays inside the bound";
+const ONLY_CUT_RUNS: &str = "the bound cuts every run short";
 
 /// The runs for which a verdict was shown. Each variant covers fewer runs than the previous
 /// variant.

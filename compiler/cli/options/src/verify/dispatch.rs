@@ -73,7 +73,7 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
             "scenarios do not run with `--part`, `--reach` or `--agree`"
         } else if runs_scenarios {
             scenarios = selection.scenarios(deployment, settings);
-            Selection::OTHERS_SELECTED
+            "`--only` selects no claim that is checked there"
         } else {
             "scenarios run only when evc verifies a folder without `--config`"
         };

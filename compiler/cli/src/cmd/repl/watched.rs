@@ -69,7 +69,8 @@ impl Watched {
             1 => "1 event".to_owned(),
             count => format!("{count} events"),
         };
-        format!("{count} at location `{}`\n{}", self.loc, shown::format_states(&self.hir, states))
+        let states = shown::format_states(&self.hir, states);
+        format!("{count} so far at location `{}`\n{states}", self.loc)
     }
 
     /// Lists the events so far, one per line, each with the values that the class produced.

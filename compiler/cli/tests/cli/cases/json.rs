@@ -89,7 +89,7 @@ pub fn verdicts(lines: &str) -> Vec<Json> {
 /// Ends the summary of an object before the first reason why a claim is vacuous.
 fn cut_reasons(object: &mut Json) {
     if let Some(Json::String(summary)) = object.get_mut("summary")
-        && let Some(at) = summary.find(" vacuous, ")
+        && let Some(at) = summary.find(" vacuous, ").or(summary.find(" nothing, "))
     {
         summary.truncate(at);
     }

@@ -80,7 +80,7 @@ fn the_log_is_explained_by_a_run_that_can_be_replayed() {
     let trace = Path::new(env!("CARGO_TARGET_TMPDIR")).join("etcd-trace");
     let ended = conform("whole", &log(), &["--trace", trace.to_str().expect("the path is text")]);
     let expected = "raft: the log matches a run of the specification; \
-        4799 lines explained by 2706 events of 9 nodes; 89 skipped\n\
+        4799 lines explained by 2706 events of 9 nodes; 89 other lines skipped\n\
         126 messages sent but never received; no unlogged event was inferred\n\
         guarantee one_leader: held\nguarantee same_log: held\n";
     assert_eq!((ended.status, &*ended.out), (Some(0), expected));

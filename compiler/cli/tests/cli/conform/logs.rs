@@ -55,7 +55,7 @@ fn files_may_be_named_like_their_nodes_and_saved_anyhow() {
     assert_eq!(ended.status, Some(0));
     expect![[r#"
         note: b.log:4: this line ends in the middle of its JSON object; evc ignores this line, because it is the last of its file
-        s: the log matches a run of the specification; 2 lines explained by 2 events of 2 nodes; 1 skipped, such as b.log:1
+        s: the log matches a run of the specification; 2 lines explained by 2 events of 2 nodes; 1 other line skipped, such as b.log:1
           b.log:1 was skipped, because evc found no key that identifies an event or state
         0 messages sent but never received; no unlogged event was inferred
         invariant small: held at each node separately
@@ -129,7 +129,7 @@ fn a_growing_file_is_followed_up_to_a_line_that_does_not_fit() {
     expect![[r#"
         log:4: no run of the specification `s` explains this line
           the log:            b sends sum 3
-          the specification:  b has nothing left to send, and none of its actions sends this message
+          the specification:  no send of b is due, and none of its actions sends this message
           the latest event of b (line 2): it receives pass 3 from a
           the state of b since line 2:
             Sum = {total := 3; count := 1}

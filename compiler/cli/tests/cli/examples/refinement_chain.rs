@@ -71,19 +71,19 @@ fn a_mistake_is_a_step_that_the_refined_specification_does_not_allow() {
     }
     expect![[r#"
         refines consensus: violated
-        This run is not allowed by `consensus`; every run with fewer than 3 steps is allowed.
+        This run is not allowed by the specification `consensus`; every run with fewer than 3 steps is allowed.
         Here `choose` is 2 in event 2 at system and `Chosen` is {1}.
         refines voting: violated
-        This run is not allowed by `voting`; every run with fewer than 5 steps is allowed.
+        This run is not allowed by the specification `voting`; every run with fewer than 5 steps is allowed.
         Here `vote` is (a1, 1, 2) in event 4 at system and `Voting'memory` is {votes := {->}; max-bal := {a2 -> 1}}.
         refines voting: violated
-        This run is not allowed by `voting`; every run with fewer than 8 steps is allowed.
+        This run is not allowed by the specification `voting`; every run with fewer than 8 steps is allowed.
         Here `vote` is (a3, 0, 2) in event 7 at system and `Voting'memory` is {votes := {->}; max-bal := {a1 -> 0; a2 -> 0; a3 -> 1}}.
         refines voting: violated
-        This run is not allowed by `voting`; every run with fewer than 13 steps is allowed.
+        This run is not allowed by the specification `voting`; every run with fewer than 13 steps is allowed.
         Here `vote` is (a1, 1, 1) in event 12 at system and `Voting'memory` is {votes := {| (a1, 0, 2) |}; max-bal := {a1 -> 1; a2 -> 1}}.
         refines voting: violated
-        This run is not allowed by `voting`; every run with fewer than 9 steps is allowed.
+        This run is not allowed by the specification `voting`; every run with fewer than 9 steps is allowed.
         Here `vote` is (a1, 1, 1) in event 8 at system and `Voting'memory` is {votes := {| (a3, 1, 2) |}; max-bal := {a1 -> 1; a3 -> 1}}.
     "#]]
     .assert_eq(&found);

@@ -42,7 +42,7 @@ fn both_entries_of_a_call_count() {
         -:6: not linearizable: no order explains these 2 calls
           process 0  write 4     lines 3-4  ├─┤
           process 0  read → nil  lines 5-6      ├─┤
-          No initial value would explain these calls.
+          The violation does not depend on the value before these calls.
           Without its reads of nil, the history is linearizable. Knossos allows such a read at any time; for evc, the register has to hold nil.
         [Some(1)]
         -: linearizable: 3 calls succeeded, 0 failed, 0 unknown; initial value nil
@@ -109,7 +109,7 @@ fn the_report_says_how_pairs_are_read_and_an_option_decides_it() {
         -:4: not linearizable: no order explains these 2 calls
           process 0  write [1 0]     lines 1-2  ├─┤
           process 0  cas 1 to [0 2]  lines 3-4      ├─┤
-          No initial value would explain these calls.
+          The violation does not depend on the value before these calls.
         [Some(1)]
         -: linearizable: 3 calls succeeded, 1 failed, 0 unknown; 2 keys; initial value nil
           Pairs are read as [KEY VALUE]; `--keys no` reads them as values.
@@ -122,7 +122,7 @@ fn the_report_says_how_pairs_are_read_and_an_option_decides_it() {
         -:6: not linearizable: no order explains these 2 calls
           process 0  write [2 6]   lines 3-4  ├─┤
           process 0  read → [1 5]  lines 5-6      ├─┤
-          No initial value would explain these calls.
+          The violation does not depend on the value before these calls.
           Pairs are read as values; `--keys yes` reads them as [KEY VALUE].
         [Some(1)]
         -: linearizable: 3 calls succeeded, 0 failed, 0 unknown; 2 keys; initial value nil
@@ -157,17 +157,17 @@ fn a_log_skips_only_lines_without_a_call() {
         -:4: not linearizable: no order explains these 2 calls
           process 0  write 1   lines 1-2  ├─┤
           process 1  read → 2  lines 3-4      ├─┤
-          No initial value would explain these calls.
+          The violation does not depend on the value before these calls.
         [Some(1)]
         -:4: not linearizable: no order explains these 2 calls
           process 0       write 1   lines 1-2  ├─┤
           process :final  read → 2  lines 3-4      ├─┤
-          No initial value would explain these calls.
+          The violation does not depend on the value before these calls.
         [Some(1)]
         -:4: not linearizable: no order explains these 2 calls
           process 0  write 1   lines 1-2  ├─┤
           process 1  read → 2  lines 3-4      ├─┤
-          No initial value would explain these calls.
+          The violation does not depend on the value before these calls.
         [Some(1)]
         -: linearizable: 1 call succeeded, 0 failed, 0 unknown; initial value nil; 2 lines without a call
         left out: 2 lines, because evc has found no call there
@@ -305,7 +305,7 @@ fn the_report_says_if_knossos_would_differ() {
         -:4: not linearizable: no order explains these 2 calls
           process 0  write 1     lines 1-2  ├─┤
           process 0  read → nil  lines 3-4      ├─┤
-          No initial value would explain these calls.
+          The violation does not depend on the value before these calls.
           Without its reads of nil, the history is linearizable. Knossos allows such a read at any time; for evc, the register has to hold nil.
         [Some(1)]
         {"command":"history","answer":"no","status":1,"file":"-","verdict":"not linearizable","summary":"-:4: not linearizable: no order explains these 2 calls","calls":[{"process":0,"key":null,"call":"write 1","invoked":1,"completed":2},{"process":0,"key":null,"call":"read → nil","invoked":3,"completed":4}],"keys":0,"keys_in_values":false,"initial":"nil","skipped":0,"only_reads_of_nil":true}
@@ -313,12 +313,12 @@ fn the_report_says_if_knossos_would_differ() {
         -:4: not linearizable: no order explains these 2 calls
           process 0  write 1     lines 1-2  ├─┤
           process 0  read → nil  lines 3-4      ├─┤
-          No initial value would explain these calls.
+          The violation does not depend on the value before these calls.
         [Some(1)]
         -:4: not linearizable: no order explains these 2 calls
           process 0  write 1       lines 1-2  ├─┤
           process 0  cas nil to 2  lines 3-4      ├─┤
-          No initial value would explain these calls.
+          The violation does not depend on the value before these calls.
         [Some(1)]
     "#]].assert_eq(&all.concat());
 }
@@ -340,7 +340,7 @@ fn an_acknowledgement_is_no_value() {
         -:6: not linearizable: no order explains these 2 calls
           process 0  cas 1 to 2   lines 3-4  ├─┤
           process 0  read → true  lines 5-6      ├─┤
-          No initial value would explain these calls.
+          The violation does not depend on the value before these calls.
         [Some(1)]
         -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; 1 key; initial value nil
           Pairs are read as [KEY VALUE]; `--keys no` reads them as values.
@@ -374,7 +374,7 @@ fn values_are_compared_as_in_edn() {
         -:4: not linearizable: no order explains these 2 calls
           process 0  write 1     lines 1-2  ├─┤
           process 0  read → 1.0  lines 3-4      ├─┤
-          No initial value would explain these calls.
+          The violation does not depend on the value before these calls.
         [Some(1)]
         error: -:1: expected a value in EDN or JSON, found `010`
         [Some(1)]
@@ -453,7 +453,7 @@ fn a_violation_is_found_among_many_clients() {
           process 2   write 0     line 31                  ├┄┄┄┄┄┄┄
           process 4   cas 4 to 2  line 32                    ├┄┄┄┄┄
           process 19  write 2     line 39                      ├┄┄┄
-          No initial value would explain these calls. Dashed calls have an unknown outcome (3 more not shown); the violation remains whether or not they take effect.
+          The violation does not depend on the value before these calls. Dashed calls have an unknown outcome (3 more not shown); the violation remains whether or not they take effect.
         [Some(1)]
     "#]].assert_eq(&register(&lines.join("\n")));
 }

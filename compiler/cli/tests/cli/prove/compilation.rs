@@ -19,11 +19,11 @@ fn all_systems_of_the_protocols_are_as_defined() {
         text += &format!("{name}: {}", ended.out);
     }
     expect![[r#"
-        leader-ring: compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator, the variant `no-passes` and the prover
-        two-thirds: compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator, the variant `no-passes` and the prover
-        paxos: compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator, the variant `no-passes` and the prover
-        aneris: compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator, the variant `no-passes` and the prover
-        pbft: compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the variant `no-passes`
+        leader-ring: compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator, the variant `no-passes` and the prover
+        two-thirds: compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator, the variant `no-passes` and the prover
+        paxos: compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator, the variant `no-passes` and the prover
+        aneris: compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator, the variant `no-passes` and the prover
+        pbft: compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator and the variant `no-passes`
     "#]].assert_eq(&text);
 }
 
@@ -42,7 +42,7 @@ fn a_release_is_proved_or_says_that_it_is_not() {
     let proved = run_in(&files.folder, &build);
     assert_eq!(proved.status, Some(0), "{}", proved.err);
     expect![[r#"
-        compiled correctly: proved, for the automaton that evc gives to the Rust generator
+        compiled correctly: proved, by comparing the specification with the automaton for the Rust generator
     "#]]
     .assert_eq(&proved.err);
 }

@@ -41,7 +41,7 @@ fn a_lemma_that_is_tried_alone_is_no_proof_for_programs() {
     let json = files.text("prove p.proof --only one_vote --alone --json", 3);
     assert!(json.contains(r#""kind":"lemma","verdict":"not proved""#), "{json}");
     expect![[r#"
-        method: path by path (symbolic execution), because the proof uses the keyword `lies` at p.proof:15:53
+        method: path by path through the code (symbolic execution), because the proof uses the keyword `lies` at p.proof:15:53
         lemma one_vote: proved, assuming the other lemmas
         left out: the lemma `one_vote`, because `--alone` assumes the other lemmas without proof
         left out: the claim `agreement`, because `--check` selects something else
@@ -59,8 +59,8 @@ fn the_first_failure_ends_a_proof_and_leaves_its_query() {
     let files = four_fifths("failure");
     plant_mistake(&files);
     expect![[r#"
-        compiled correctly: proved, for the automata that evc gives to the interpreter and the Rust generator
-        method: path by path (symbolic execution), because the proof uses the keyword `lies` at p.proof:15:53
+        compiled correctly: proved, by comparing the specification with the automata for the interpreter and the Rust generator
+        method: path by path through the code (symbolic execution), because the proof uses the keyword `lies` at p.proof:15:53
         lemma rounds_rise: not proved: the solver cannot show it for a step that handles `propose`
           note: on this path, the condition at p.evml:111:6 is true
           help: if the lemma is true, add the missing fact as a lemma to `p.proof`, or add a hint with `have`; `--check rounds_rise --alone` tries only this lemma

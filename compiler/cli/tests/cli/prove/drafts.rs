@@ -83,7 +83,7 @@ fn a_false_lemma_gets_a_run_that_the_simulator_repeats() {
     let Ended { status, out, .. } = without_solver(&files, "prove p.evml");
     assert_eq!(status, Some(3));
     expect![[r#"
-        method: path by path (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
+        method: path by path through the code (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
         lemma ghosts: not proved: it is false after event 0 of a run
           note: `n` is 3
           help: `evc sim p.evml --config p.toml --schedule timed --seed 0 --steps 1` repeats the run
@@ -148,25 +148,25 @@ fn each_form_of_lemma_is_checked_on_runs() {
         ("Read l n => n >= 0", "Read l n => n < 3"),
     ];
     expect![[r#"
-        method: path by path (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
+        method: path by path through the code (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
         lemma growing: not proved: it is false in its hint, in event 0 of a run
           note: `old` is 0
-        method: path by path (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
+        method: path by path through the code (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
         lemma summing: not proved: it is false in the loop of `sum`, in event 0 of a run
           note: the state is 3
-        method: path by path (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
-        lemma summed: not proved: it is false before any event
+        method: path by path through the code (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
+        lemma summed: not proved: it is false in the initial state
           note: `n` is 3
           note: the parameters are those of `p.toml`
-        method: path by path (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
-        lemma state: not proved: it is false before any event
+        method: path by path through the code (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
+        lemma state: not proved: it is false in the initial state
           note: the node is a
           note: the parameters are those of `p.toml`
-        method: path by path (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
+        method: path by path through the code (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
         lemma sent: not proved: it is false after event 0 of a run
           note: `l` is b
           note: `n` is 3
-        method: path by path (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
+        method: path by path through the code (symbolic execution), because the proof uses the keyword `ghost` at p.proof:2:23
         lemma read: not proved: it is false after event 1 of a run
           note: `l` is b
           note: `n` is 3
@@ -319,7 +319,7 @@ fn a_plain_proof_can_be_tried_in_parts() {
         files.text("prove p.evml --check election_safety --first --progress --query p.smt2", 3);
     let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with(' '));
     expect![[r#"
-        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
+        compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator and the prover
         lemma one_vote: not proved: this step may break it
         lemma voters_voted: not proved: its proof may depend on `one_vote`, which is not proved
         lemma elected_by_majority: not proved: its proof may depend on `one_vote`, which is not proved
@@ -389,7 +389,7 @@ guarantee few signs first rigid\n",
         lemma signs: not evaluated: p.proof:5:36: only a proof with `was-signed` can use `sign` outside a class
         left out: the lemma `signs`, because the proof attempt did not succeed
         left out: the claim `natural`, because `--check` selects something else
-        lemma first: not proved: it may be false before any event
+        lemma first: not proved: it may be false in the initial state
           note: the solver knows only which elements a computed list has, and little about the size of a map; a path-by-path proof knows more (see `evc doc contracts`)
         left out: the lemma `first`, because the proof attempt did not succeed
         left out: the claim `natural`, because `--check` selects something else

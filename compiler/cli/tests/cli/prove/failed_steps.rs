@@ -69,32 +69,32 @@ fn a_failed_step_shows_the_messages_that_were_received() {
     files.write("evml", RECEIPTS);
     files.write("proof", "let rank = ranking answered {answer'send client ()} ;;");
     expect![[r#"
-        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
+        compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator and the prover
         guarantee answered: not proved: this step may break it
 
                     p1
           receives  ● ask ()
           sends     answer () to p2
 
-          Sent so far:
+          Sent before this step:
             answer () to p2, and received
 
           Here `client` is p2, `location e1` is p1.
           help: if the state before this step is unreachable, rule it out with a lemma in `p.proof`
-          note: until the promised event happens, some message of the ranking must be in flight, but here there may be none (copies of a message that has already arrived do not count)
+          note: until the claim is fulfilled, one of the messages that `ranking` lists must be in flight, but here there may be none (duplicates of a delivered message do not count)
         left out: the claim `answered`, because the proof attempt did not succeed
         left out: the claim `once`, because `--check` selects something else
         not proved
     "#]].assert_eq(&files.text("prove p.evml --first --check answered", 3));
     expect![[r#"
-        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
+        compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator and the prover
         guarantee once: not proved: this step may break it
 
                     p1
           receives  ● ask ()
           sends     answer () to p1
 
-          Sent so far:
+          Sent before this step:
             answer () to p1
             ask () to p1, and received
 

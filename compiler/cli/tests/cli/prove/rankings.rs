@@ -40,7 +40,7 @@ fn a_ranking_prints_its_assumptions_and_its_errors() {
     files.write("toml", CONFIGURATION);
     files.write("proof", RANK);
     expect![[r#"
-        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
+        compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator and the prover
         guarantee told: proved, assuming `fair delivery`
         links: messages may be delayed, reordered or duplicated; only `input` messages come from outside the system
         nodes: no node is Byzantine or loses its state
@@ -52,7 +52,8 @@ fn a_ranking_prints_its_assumptions_and_its_errors() {
     for failure in ["drop = 1", "stops = 1"] {
         files.write("toml", &format!("{CONFIGURATION}[verify]\n{failure}\n"));
         let text = files.text("prove p.evml", 1);
-        assert!(text.contains("which breaks the assumption `fair delivery`"), "{text}");
+        assert!(text.contains("the assumption `fair delivery`"), "{text}");
+        assert!(text.contains(", which this run breaks"), "{text}");
     }
 
     files.write("proof", &format!("{RANK}let other = ranking told {{}} ;;"));
@@ -115,7 +116,7 @@ fn the_trial_tests_that_no_step_faults() {
     }
     let files = counter("ranking with faults");
     expect![[r#"
-        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
+        compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator and the prover
         invariant natural: proved
         guarantee answered: proved, assuming `fair delivery` and `no faults`
         links: messages may be delayed, reordered or duplicated; only `input` messages come from outside the system
@@ -132,7 +133,7 @@ fn the_trial_tests_that_no_step_faults() {
     // This fault does not keep the answer from arriving.
     files.edit("toml", "value = \"2\"", "value = \"0\"");
     expect![[r#"
-        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
+        compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator and the prover
         invariant natural: proved
         guarantee answered: not proved: its proof assumes `no faults`, but the run below has a run-time error
         links: messages may be delayed, reordered or duplicated; only `input` messages come from outside the system
@@ -141,7 +142,7 @@ fn the_trial_tests_that_no_step_faults() {
         assumed: `fair delivery` (each message arrives, no node crashes or stops, and no function defined in the configuration has a run-time error); `no faults` (no step has a run-time error, such as an overflow)
         cross-check: a short search with `p.toml` finds a run-time error
 
-        p: 3 states, 3 transitions, depth 2; a preliminary analysis of each node alone took 4 steps
+        p: 3 states, 3 transitions, depth 2; the analysis of single nodes took 4 steps
         links: messages may be delayed, reordered or lost; no message is duplicated
         nodes: `a` may stop for good, or restart any number of times without losing state
         no property was checked: the search looked only for run-time errors
@@ -173,7 +174,7 @@ fn the_trial_tests_that_no_step_faults() {
     files.write("toml", CONFIGURATION);
     files.write("proof", RANK);
     let text = files.text("prove p.evml", 1);
-    let verdict = "told: violated: the proof does not cover the run below, which breaks the \
+    let verdict = "told: violated: in the run below; evc proved the claim only under the \
                    assumption `no faults`";
     assert!(text.contains(verdict), "{text}");
 }

@@ -48,12 +48,12 @@ fn only_searched_names_each_kind_of_claim() {
     files.write("proof", PROOF);
     files.text("check p.proof", 0);
     expect![[r#"
-        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
+        compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator and the prover
         invariant natural: proved
         links: messages may be delayed, reordered, lost or duplicated; only `input` messages come from outside the system
         nodes: any node may stop; no node is Byzantine or loses its state
         faults: a step may have a run-time error, such as an overflow; such a step has no effect
-        cross-check: none, because no configuration was found beside the specification
+        cross-check: no search for counterexamples, because no configuration was found beside the specification
         left out: the claims `small`, `shrinks`, `agreed`, `never`, `wish` and `clock`, because the proof file says `only-searched`; check with `evc verify` instead
         proved, for any number of processes; the proof leaves out 6 claims
     "#]].assert_eq(&files.text("prove p.evml", 0));
@@ -67,12 +67,12 @@ fn only_searched_names_each_kind_of_claim() {
     );
     write("outer.proof", "include p\n");
     expect![[r#"
-        compiled correctly: proved, for the automata that evc gives to the interpreter, the Rust generator and the prover
+        compiled correctly: proved, by comparing the specification with the automata for the interpreter, the Rust generator and the prover
         invariant p_natural: proved
         links: messages may be delayed, reordered, lost or duplicated; only `input` messages come from outside the system
         nodes: any node may stop; no node is Byzantine or loses its state
         faults: a step may have a run-time error, such as an overflow; such a step has no effect
-        cross-check: none, because no configuration was found beside the specification
+        cross-check: no search for counterexamples, because no configuration was found beside the specification
         left out: the claims `p_small`, `p_shrinks`, `p_agreed`, `p_never` and `p_wish`, because the proof file says `only-searched`; check with `evc verify` instead
         proved, for any number of processes; the proof leaves out 5 claims
     "#]].assert_eq(&files.text("prove outer.evml", 0));

@@ -197,8 +197,8 @@ fn paxos_stays_undecided_without_a_clock() {
 fn paxos_bears_delays_below_its_patience() {
     let case = Case::new("patient", PAXOS, &[PATIENT]);
     expect![[r#"
-        attack on `termination`: fulfilled despite the attack: `decision (1, 10)` fulfils the claim after 36 steps and 61 ms
-          the attacker stops interfering: the run reaches a state in which each possible next message decides the outcome
+        attack on `termination`: fulfilled despite the attack, by `decision (1, 10)` after 36 steps and 61 ms
+          the attacker tries to keep two outcomes possible, but the run reaches a state in which each possible next message decides the outcome
             `propose` from r1 to l1 leads to `decision (1, 10)`
             `propose` from r2 to l1 leads to `decision (2, 10)`
     "#]]
@@ -233,8 +233,8 @@ fn aneris_stays_undecided_without_a_handover() {
 fn aneris_hands_over_a_slot_under_attack() {
     let case = Case::new("handover", ANERIS, &[]);
     expect![[r#"
-        attack on termination: failed: the claim is fulfilled after 4340 steps and 242 ms by `Delivers (1, (c1, 1), inr 10)`
-          the attacker stops interfering: it reaches a state in which every next message settles the outcome
+        attack on `termination`: fulfilled despite the attack, by `Delivers (1, (c1, 1), inr 10)` after 4340 steps and 242 ms
+          the attacker tries to keep two outcomes possible, but the run reaches a state in which each possible next message decides the outcome
             `pax_propose` to s1 leads to `Delivers (1, (c1, 1), inr 10)`
             `pax_propose` to s1 leads to `Delivers (3, (c1, 1), inr 10)`
     "#]].assert_eq(&case.attack("termination --trace TRACE", 0));
@@ -263,32 +263,32 @@ fn aneris_sends_no_message_of_the_handover_without_an_attack() {
 fn the_attacker_gives_up_and_says_why() {
     let first = Case::deciding("first", 0, &[("choose", "10"), ("choose", "20")]);
     expect![[r#"
-        attack on `decided`: fulfilled despite the attack: `decision 10` fulfils the claim after 6 steps and 0 ms
-          the attacker stops interfering: the run reaches a state in which each possible next message decides the outcome
+        attack on `decided`: fulfilled despite the attack, by `decision 10` after 6 steps and 0 ms
+          the attacker tries to keep two outcomes possible, but the run reaches a state in which each possible next message decides the outcome
             `choose` to c leads to `decision 10`
             `choose` to c leads to `decision 20`
-          in a test run, the claim stays unfulfilled if node `c` stops: try `--crash-at c@0`
+          with node `c` stopped, a trial run did not fulfil the claim: try `--crash-at c@0`
     "#]]
     .assert_eq(&first.attack("decided", 0));
     let commit = Case::deciding("commit", 0, &[("begin", "()")]);
     expect![[r#"
-        attack on `decided`: fulfilled despite the attack: `decision 1` fulfils the claim after 9 steps
-          the attacker stops interfering: in the runs that it tried, only `decision 1` fulfils the claim
-          in a test run, the claim stays unfulfilled if any one of `c`, `p1`, `p2` stops: try `--crash-at c@0`
+        attack on `decided`: fulfilled despite the attack, by `decision 1` after 9 steps
+          the attacker tries to keep two outcomes possible, but in the runs that it tried, only `decision 1` fulfils the claim
+          with any one of `c`, `p1`, `p2` stopped, a trial run did not fulfil the claim: try `--crash-at c@0`
     "#]].assert_eq(&commit.attack("decided --schedule fifo", 0));
     let timer = Case::deciding("timer", 50, &[("begin", "()")]);
     expect![[r#"
-        attack on `decided`: fulfilled despite the attack: `decision 0` fulfils the claim after 10 steps
-          the attacker stops interfering: the run reaches a state in which each possible next message decides the outcome
+        attack on `decided`: fulfilled despite the attack, by `decision 0` after 10 steps
+          the attacker tries to keep two outcomes possible, but the run reaches a state in which each possible next message decides the outcome
             `late` to c leads to `decision 0`
             `vote` from p2 to c leads to `decision 1`
-          in a test run, the claim stays unfulfilled if node `c` stops: try `--crash-at c@0`
+          with node `c` stopped, a trial run did not fulfil the claim: try `--crash-at c@0`
     "#]]
     .assert_eq(&timer.attack("decided --schedule fifo", 0));
     let equal = Case::new("equal", TWO_THIRDS, &[("(1, 20)", "(1, 10)")]);
     expect![[r#"
-        attack on `termination`: fulfilled despite the attack: `decision (1, 10)` fulfils the claim after 15 steps and 20 ms
-          the attacker stops interfering: in the runs that it tried, only `decision (1, 10)` fulfils the claim
+        attack on `termination`: fulfilled despite the attack, by `decision (1, 10)` after 15 steps and 20 ms
+          the attacker tries to keep two outcomes possible, but in the runs that it tried, only `decision (1, 10)` fulfils the claim
     "#]].assert_eq(&equal.attack("termination", 0));
     expect![[r#"
         attack on `answered`: never open in 9 steps and 2 ms: the claim never waits for an event, so there is nothing to delay
@@ -301,8 +301,8 @@ fn a_run_that_ends_with_an_open_claim_violates_it() {
     let case = Case::deciding("abort", 30, &[("begin", "()")]);
     expect![[r#"
         attack on `committed`: violated after 10 steps and 40 ms: the run ends without fulfilling the claim
-          the attacker stops interfering: in the runs that it tried, only `decision 1` fulfils the claim
-          in a test run, the claim stays unfulfilled if any one of `c`, `p1`, `p2` stops: try `--crash-at c@0`
+          the attacker tries to keep two outcomes possible, but in the runs that it tried, only `decision 1` fulfils the claim
+          with any one of `c`, `p1`, `p2` stopped, a trial run did not fulfil the claim: try `--crash-at c@0`
     "#]].assert_eq(&case.attack("committed --trace TRACE", 1));
     let Ended { status, out, .. } = case.sim("--replay TRACE --check committed");
     assert!(status == Some(1) && out.contains("committed: violated"), "{out}");

@@ -194,5 +194,5 @@ main Ask @ nodes
     assert_eq!(replayed(&text).status, Some(0));
     let changed = replayed(&unsigned);
     assert_eq!(changed.status, Some(1));
-    assert!(changed.err.contains("the run leaves the trace at line 2"), "{}", changed.err);
+    assert!(changed.err.contains("the replay differs from the trace at line 2"), "{}", changed.err);
 }

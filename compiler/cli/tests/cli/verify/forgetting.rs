@@ -50,7 +50,7 @@ fn a_run_through_ever_later_rounds_violates_liveness() {
         guarantee ends: violated
         guarantee once: held
 
-        s: unshortened schedule, 11 events
+        s: unminimised schedule, 11 events
         violates guarantee `ends`
 
                         a                                                b       c     user
@@ -75,29 +75,29 @@ fn a_run_through_ever_later_rounds_violates_liveness() {
           10            │<────────────────── answer 2 ───────────────────┤       │       ┊
                         a                                                b       c     user
 
-         0  a receives go; sends ask 0 to b; timeout 0 (after 9 ms) to a
+         0  a receives go; sends ask 0 to b; sends timeout 0 (after 9 ms) to a
          1  a receives timeout 0 (after 9 ms) from itself
                Round.round: 0 → 1
-               sends ask 1 to b; timeout 1 (after 9 ms) to a
+               sends ask 1 to b; sends timeout 1 (after 9 ms) to a
          2  a receives timeout 1 (after 9 ms) from itself
                Round.round: 1 → 2
-               sends ask 2 to b; timeout 2 (after 9 ms) to a
+               sends ask 2 to b; sends timeout 2 (after 9 ms) to a
          3  b receives ask 0 from a; sends answer 0 to a
          4  a receives answer 0 from b
             the rest repeats forever
          5  a receives timeout 2 (after 9 ms) from itself
                Round.round: 2 → 3
-               sends ask 3 to b; timeout 3 (after 9 ms) to a
+               sends ask 3 to b; sends timeout 3 (after 9 ms) to a
          6  b receives ask 1 from a; sends answer 1 to a
          7  a receives answer 1 from b
          8  a receives timeout 3 (after 9 ms) from itself
                Round.round: 3 → 4
-               sends ask 4 to b; timeout 4 (after 9 ms) to a
+               sends ask 4 to b; sends timeout 4 (after 9 ms) to a
          9  b receives ask 2 from a; sends answer 2 to a
         10  a receives answer 2 from b
 
         This run violates the guarantee `ends`.
-        The last 6 steps repeat forever (apart from the data that `[verify.forget]` drops), and `exists e : Event. done'base observes () @ e` never becomes true, although a different choice of steps could always make it true.
+        The last 6 steps repeat forever (apart from the data that `[verify.forget]` drops), and `exists e : Event. done'base observes () @ e` never becomes true. Other steps could still make it true, but this run avoids them.
 
         violated
     "#]].assert_eq(&sketch.ends(1, "verify --trace run.jsonl"));
@@ -115,7 +115,7 @@ fn a_property_that_stays_possible_is_verified_under_the_assumption() {
         compiled correctly: checked on a sample of 1555 local transitions that covers every searched branch
         guarantee ends: held
         guarantee once: held
-        verified: in every state, even if messages are delayed or lost; liveness properties can still be fulfilled from every state if `a:b` may be cut, no message is lost otherwise and no node stops; this assumes that what `[verify.forget]` forgets makes no difference, as tested up to round 31
+        verified: in every state, even if messages are delayed or lost; for liveness, evc checks only that each property can be fulfilled from every state, assuming that no message is lost (except on the link `a:b`, which may be cut) and no node stops; evc assumes that the data dropped by `[verify.forget]` does not affect behaviour (it tested this assumption up to round 31)
     "#]].assert_eq(&sketch.ends(0, "verify --promises possible --cuts a:b"));
     sketch.ends(1, "verify --promises possible --stops b");
     // Without forgetting, there is no end.

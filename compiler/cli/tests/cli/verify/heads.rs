@@ -88,7 +88,7 @@ fn other_orders_of_search_refuse_only_convergences() {
         }
         // Two transfers cross only outside the bound.
         let command = format!("verify --reach crossing {search}");
-        assert_prints("[verify]\nbound = \"unpaid\"\n", &command, 1, "the bound `unpaid` ");
+        assert_prints("[verify]\nbound = \"unpaid\"\n", &command, 1, "the bound `unpaid`");
     }
 }
 

@@ -37,7 +37,7 @@ fn one_liar_breaks_what_bears_crashes() {
     let ended = run(&given);
     assert_eq!(ended.status, Some(1), "{ended:?}");
     for said in [
-        "Byzantine nodes: `p4` may send any of ",
+        "Byzantine nodes: `p4` may send at any time, choosing among ",
         "(sent by Byzantine p4)",
         "\nviolates guarantee ",
     ] {

@@ -91,13 +91,13 @@ fn more_local_transitions_prove_more() {
     let folder = folder("limits-local");
     expect![[r#"
         configuration: config.toml
-        round: 2 states, 1 transition, depth 1; a preliminary analysis of each node alone took 1 step
+        round: 2 states, 1 transition, depth 1; the analysis of single nodes took 1 step
         links: messages may be delayed, reordered or lost; no message is duplicated
         nodes: `n` may stop for good; no node restarts
         compiled correctly: checked on every step of the search (1 local transition)
         invariant small: held at each node separately
         never happens: the message `done`
-        ends: 50 of 50 random runs reach a state in which no step is possible; see `evc doc deadlock`
+        ends: 50 of 50 random runs come to a stop (finished or deadlocked); see `evc doc deadlock`
         verified: in every state, even if messages are delayed or lost
     "#]]
     .assert_eq(&verify(&folder, ROUND, &[1], &[]).out);
@@ -108,7 +108,7 @@ fn more_local_transitions_prove_more() {
         compiled correctly: checked on every step of the search (1000 local transitions)
         invariant small: held at each node separately
         never happens: the message `done`
-        ends: 50 of 50 random runs reach a state in which no step is possible; see `evc doc deadlock`
+        ends: 50 of 50 random runs come to a stop (finished or deadlocked); see `evc doc deadlock`
         verified: for any loss, duplication and delay of messages
     "#]]
     .assert_eq(&verify(&folder, ROUND, &[1], &["--local", "2000"]).out);
@@ -213,17 +213,17 @@ fn a_circle_among_many_states_is_shown_soon() {
     let is_told = |line: &&str| !line.contains(['│', '├', '┊', '═']) && !line.is_empty();
     expect![[r#"
         configuration: config.toml
-        balls: 15625 states, 93750 transitions, depth 24; a preliminary analysis of each node alone took 30 steps
-        additional random testing: 4 mixed runs (random schedules and failures), 5978 steps; 1 of the runs had a final phase without failures
+        balls: 15625 states, 93750 transitions, depth 24; the analysis of single nodes took 30 steps
+        additional random testing: 4 mixed runs (random schedules and failures), 5978 steps; to check liveness, 1 run had no failures towards the end
         links: messages may be delayed, reordered or lost; no message is duplicated
         nodes: `n` may stop for good; no node restarts
         liveness is checked assuming that no message is lost and no node stops
         guarantee over: violated
-        balls: unshortened schedule, 30 events
+        balls: unminimised schedule, 30 events
         violates guarantee `over`
                           n                                  c
                           n                                  c
-         0  n receives go 1; sends ball 11 to n  ← e1
+         0  n receives go 1; sends ball 11 to n  ← `e1` in the claim
          1  n receives go 2; sends ball 12 to n
          2  n receives go 3; sends ball 13 to n
          3  n receives go 4; sends ball 14 to n
@@ -256,7 +256,7 @@ fn a_circle_among_many_states_is_shown_soon() {
         29  n receives ball 6 from itself; sends ball 16 to n
         This run violates the guarantee `over`.
         Here `e1` is event 0 at n and `n` is 1.
-        The last 24 steps repeat forever, and `exists e2 : Event. Stop observes 0 @ e2` never becomes true: no other step can make it true.
+        The last 24 steps repeat forever, and `exists e2 : Event. Stop observes 0 @ e2` never becomes true. No other steps could make it true.
         violated"#]].assert_eq(&ended.out.lines().filter(is_told).collect::<Vec<_>>().join("\n"));
 }
 

@@ -166,14 +166,14 @@ fn a_dialogue_knows_clients() {
     let ended = evc_reading(typed.as_bytes(), &["repl", &spec, "--config", &config]);
     assert_eq!(ended.status, Some(0), "{}", ended.err);
     expect![[r#"
-        Int Class, no events at location `c`
+        Int Class, no events so far at location `c`
         {2}
         {}
-        Int Class, no events at location `c`
+        Int Class, no events so far at location `c`
           Asked = 0
         {}
           Asked = 0
-        Int Class, no events at location `c`
+        Int Class, no events so far at location `c`
           Told = 0
         {2}
           Told = 2

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, btree_map};
 use evc_base::Span;
 use evc_runtime::{Loc, Value};
 
-use super::{Decided, Judge, Shown, Sighting, Trouble};
+use super::{Decided, Judge, POSSIBLE_RESULTS, Shown, Sighting, Trouble};
 use crate::comparable::Datum;
 use crate::linearizability::{Conflict, Effect, History, Stop};
 use crate::meaning::Meaning;
@@ -201,7 +201,7 @@ impl Judge<'_> {
         {
             let possible = possible.iter().map(|result| result.structure().clone()).collect();
             let possible = Shown::Value(Value::Bag(possible));
-            self.conflict.variables = vec![("possible results".to_owned(), possible)];
+            self.conflict.variables = vec![(POSSIBLE_RESULTS.to_owned(), possible)];
         }
     }
 }

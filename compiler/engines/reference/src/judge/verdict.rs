@@ -170,10 +170,21 @@ fn format_untyped(_name: &str, value: &Shown) -> String {
     value.to_string()
 }
 
+/// The name under which a violation of `linearizable` lists the results that a call could have had.
+pub const POSSIBLE_RESULTS: &str = "possible results";
+
+/// Returns the clause that a report prints for the value `results` of [`POSSIBLE_RESULTS`].
+pub fn describe_possible_results(results: &str) -> String {
+    format!("linearizability allows only the results {results}")
+}
+
 /// Formats `name = value`. A name that includes its node is quoted, as in `` `sum at a` = 1 ``,
 /// because the line would otherwise seem to say `a = 1`.
 fn format_binding(name: &str, value: &Shown, write: Writer<'_>) -> String {
     let value = write(name, value);
+    if name == POSSIBLE_RESULTS {
+        return describe_possible_results(&value);
+    }
     if name.contains(" at ") { format!("`{name}` = {value}") } else { format!("{name} = {value}") }
 }
 
@@ -205,7 +216,12 @@ impl Violation {
     fn format_with(&self, write: Writer<'_>) -> String {
         let mut text = String::new();
         for Sighting { event, name, value } in &self.sightings {
-            text += &format!("\n  {event}: {}", format_binding(name, value, write));
+            text += &if self.disabled.is_some() {
+                let argument = write(name, value);
+                format!("\n  {event} maps to the action `{name}` with the argument {argument}")
+            } else {
+                format!("\n  {event}: {}", format_binding(name, value, write))
+            };
         }
         if let Some((action, specification)) = &self.disabled {
             text += &format!(
@@ -233,8 +249,8 @@ impl FalsePart {
 
     /// Formats the false part as a sentence without a full stop, using `write` for values.
     fn format_with(&self, write: Writer<'_>) -> String {
-        let place = self.definition.as_ref().map(|name| format!(" in `{name}`"));
-        let sentence = format!("`{}`{} is false", self.text, place.unwrap_or_default());
+        let place = self.definition.as_ref().map(|name| format!("in the definition of `{name}`, "));
+        let sentence = format!("{}`{}` is false", place.unwrap_or_default(), self.text);
         let values = self.values.iter();
         let values: Vec<_> =
             values.map(|(term, value)| format!("`{term}` is {}", write(term, value))).collect();
@@ -327,7 +343,8 @@ impl fmt::Display for Supposition {
             }
             Self::SingleValued(name) => write!(
                 f,
-                "it assumes at most one value of `{name}` per event, but some event has several"
+                "the claim assumes that the class `{name}` has at most one value per event, but it \
+                 has more at some event"
             ),
         }
     }
@@ -363,7 +380,8 @@ impl fmt::Display for Obstacle {
             Self::Sample(samples) => {
                 write!(
                     f,
-                    "evc tried only {}, but the verdict depends on other values",
+                    "for quantified variables, evc tried only {}, but the verdict depends on other \
+                     values",
                     describe_samples(samples)
                 )
             }

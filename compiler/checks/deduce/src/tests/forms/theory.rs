@@ -116,9 +116,9 @@ fn a_fault_forges_no_signature() {
 
 #[test]
 fn a_first_state_and_an_action_forge_no_signature() {
-    storing("", "s")
-        .with("(inr () : Int Signed + Unit)", "sign slf 0")
-        .gives("at `\\slf. sign slf 0`: before any event, the solver cannot show that this value");
+    storing("", "s").with("(inr () : Int Signed + Unit)", "sign slf 0").gives(
+        "at `\\slf. sign slf 0`: in the initial state, the solver cannot show that this value",
+    );
     let offer = "(\\slf. \\s. {sign slf s}) o Last";
     let action = format!(
         "class Last = Memory (\\slf. 0, \\slf. \\n. \\s. n, go'base) ;;
@@ -231,9 +231,9 @@ fn a_proof_may_ignore_the_locations_of_main() {
 fn an_invariant_on_one_node_follows_from_the_lemmas() {
     let claiming = |claim: &str| proved_counter().with("main P", &format!("{claim} ;; main P"));
     claiming("invariant it on s in P'state == s > ~1").gives("proved");
-    claiming("invariant it on s in P'memory == s > 0").gives("it fails from its premises");
+    claiming("invariant it on s in P'memory == s > 0").gives("it fails from the available lemmas");
     claiming("invariant it on n in note'base == n > 0").gives("proved");
-    claiming("invariant it on n in note'base == n > 1").gives("it fails from its premises");
+    claiming("invariant it on n in note'base == n > 1").gives("it fails from the available lemmas");
     claiming("invariant it on n in go'base == n > 0").gives("at `it`: no lemma says");
     claiming("invariant it on a and b in P'state == a = b")
         .gives("at `it`: path-by-path proofs support a property only if");
@@ -266,5 +266,5 @@ fn an_invariant_of_a_memory_holds_after_a_reset() {
         "invariant same on it in P'state == it.kept = it.lost ;;",
     );
     right.gives("proved");
-    right.with("s in P'state", "s in P'memory").gives("whole fails from its premises");
+    right.with("s in P'state", "s in P'memory").gives("whole fails from the available lemmas");
 }

@@ -71,21 +71,20 @@ impl Judge<'_> {
                 Some(Presence::Present) => continue,
                 Some(Presence::Absent) | None => format!(
                     "`{node}` does not run the class `{name}`: remove `{node}` from the list after \
-                     `@`, or write the claim in terms of the messages that `{node}` receives"
+                     `@` in the claim, or write it in terms of the messages that `{node}` receives"
                 ),
                 Some(Presence::External) => format!(
-                    "`{name}` is computed from outputs, but outputs go to clients, which have no \
+                    "`{name}` is computed from outputs, which go to clients, so no node has this \
                      state: write the claim in terms of events, with `observes`"
                 ),
                 Some(Presence::Doubtful) => format!(
-                    "evc cannot tell whether `{node}` runs `{name}` with these arguments: define \
-                     each function or class argument with `let`, and use that name both here and \
-                     in `main`"
+                    "evc cannot tell whether the claim and `main` give `{name}` the same arguments \
+                     at `{node}`: define each function or class argument with `let`, and use that \
+                     name in both"
                 ),
                 Some(Presence::Transient) => format!(
-                    "the state `{name}` does not exist for the whole run of `{node}`: keep it \
-                     outside `>>=`, `until`, `Once` and `Local`, or write the claim in terms of \
-                     events"
+                    "`{node}` may have the state `{name}` for only part of a run: keep it outside \
+                     `>>=`, `until`, `Once` and `Local`, or write the claim in terms of events"
                 ),
             }));
         }
