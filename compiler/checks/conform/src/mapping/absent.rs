@@ -88,7 +88,8 @@ impl Namesake {
     /// fix.
     pub fn error_message(&self) -> String {
         let Self { path, member, .. } = self;
-        let other = "or, if it is unrelated, `objects = \"nested\"` to leave it nested and unread";
+        let other =
+            "or, if it is unrelated, write `objects = \"nested\"` to leave it nested and unread";
         let keys = member.split('.').map(|key| if is_index(key) { "*" } else { key });
         let each = Vec::from_iter(keys).join(".");
         if each == *member {
