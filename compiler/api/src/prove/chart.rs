@@ -30,20 +30,24 @@ pub fn draw_failing_step(message: &str, change: &Change) -> String {
 
 /// Renders the table for the processes with the indices `columns`. Only process 0 takes the step.
 fn render_step_table(message: &str, change: &Change, columns: &[usize]) -> String {
-    let Change { processes, body, parameters, before, after, sends, .. } = change;
-    let state_row = |Row { name, values }: &Row, moment: &str| Row {
-        name: format!("{name} ({moment})"),
-        values: values.clone(),
+    let Change { processes, body, before, after, sends, .. } = change;
+    // A variable that the step changes has two rows, such as `Counter (before)` and
+    // `Counter (after)`. Each other value has one row, which needs no such label.
+    let labelled = |row: &Row, moment: &str| {
+        if after.iter().any(|changed| changed.name == row.name) {
+            Row { name: format!("{} ({moment})", row.name), values: row.values.clone() }
+        } else {
+            row.clone()
+        }
     };
     let mut rows = vec![Row { name: String::new(), values: processes.clone() }];
-    rows.extend(parameters.iter().cloned());
-    rows.extend(before.iter().map(|row| state_row(row, "before")));
+    rows.extend(before.iter().map(|row| labelled(row, "before")));
     if columns.contains(&0) {
         let body = body.as_ref().map(|body| format!(" {body}")).unwrap_or_default();
         let mut values = vec!["│".to_owned(); processes.len()];
         values.splice(..1, [format!("● {message}{body}")]);
         rows.push(Row { name: "receives".to_owned(), values });
-        rows.extend(after.iter().map(|row| state_row(row, "after")));
+        rows.extend(after.iter().map(|row| labelled(row, "after")));
         let sent = |text: &String| Row { name: "sends".to_owned(), values: vec![text.clone()] };
         rows.extend(sends.iter().map(sent));
     }

@@ -23,9 +23,8 @@ pub struct Change {
     pub processes: Vec<String>,
     /// The body of the message; `None` for the boot message.
     pub body: Option<String>,
-    /// The parameters that are functions of a location, or that list locations.
-    pub parameters: Vec<Row>,
-    /// The state variables before the step.
+    /// The parameters that are functions of a location or that list locations, and then the state
+    /// variables before the step.
     pub before: Vec<Row>,
     /// The state variables that the step changes.
     pub after: Vec<Row>,
