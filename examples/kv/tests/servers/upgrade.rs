@@ -27,7 +27,7 @@ use crate::certificates::certify;
 use crate::durable::Cluster;
 use crate::machines::until;
 use crate::restarts::load::ask;
-use crate::store::{KEYS, Reader, Work, Worker, judge};
+use crate::store::{KEYS, Reader, Work, Worker, connect, judge};
 use programs::{Programs, program_of};
 use stored::{ANERIS, PBFT, RAFT, Stored, WRITER};
 
@@ -141,7 +141,7 @@ fn upgrade_under_load(cluster: &mut Stored, expected: &str, replace: impl Fn(&mu
             // A server answers if another one has its version, which makes f + 1 replies.
             let (new, old) = cluster.ports.split_at(number + 1);
             for port in [new, old].into_iter().filter(|ports| ports.len() > 1).flatten() {
-                ask::<()>(*port, cmd("SET").arg(&["greeting", "hello"]));
+                write_without_time_limit(*port);
             }
         } else {
             work_goes_on(&work);
@@ -157,6 +157,19 @@ fn upgrade_under_load(cluster: &mut Stored, expected: &str, replace: impl Fn(&mu
     judge(history.entries());
     println!("{}", Figures::of(history.entries()));
     has_the_stored_data(cluster, 21);
+}
+
+/// Writes a key, and waits for the answer however long it takes. A PBFT replica that has left its
+/// view alone advances only at checkpoints. If a server needs that replica's reply, each command
+/// takes many seconds, and a client that gives up and asks again only makes the queue longer.
+fn write_without_time_limit(port: u16) {
+    until(&format!("the server at port {port} answers"), || {
+        let answer = connect(port).and_then(|mut connection| {
+            connection.set_read_timeout(None)?;
+            cmd("SET").arg(&["greeting", "hello"]).query::<()>(&mut connection)
+        });
+        answer.is_ok()
+    });
 }
 
 #[test]
