@@ -141,7 +141,7 @@ fn upgrade_under_load(cluster: &mut Stored, expected: &str, replace: impl Fn(&mu
             // A server answers if another one has its version, which makes f + 1 replies.
             let (new, old) = cluster.ports.split_at(number + 1);
             for port in [new, old].into_iter().filter(|ports| ports.len() > 1).flatten() {
-                write_without_time_limit(*port);
+                write_and_await_answer(*port);
             }
         } else {
             work_goes_on(&work);
@@ -159,15 +159,19 @@ fn upgrade_under_load(cluster: &mut Stored, expected: &str, replace: impl Fn(&mu
     has_the_stored_data(cluster, 21);
 }
 
-/// Writes a key, and waits for the answer however long it takes. A PBFT replica that has left its
+/// Writes a key, and waits for the answer unless the server hangs. A PBFT replica that has left its
 /// view alone advances only at checkpoints. If a server needs that replica's reply, each command
 /// takes many seconds, and a client that gives up and asks again only makes the queue longer.
-fn write_without_time_limit(port: u16) {
+fn write_and_await_answer(port: u16) {
+    /// A server that is silent for so long will never answer.
+    const HANG: Duration = Duration::from_secs(900);
+
     until(&format!("the server at port {port} answers"), || {
-        let answer = connect(port).and_then(|mut connection| {
-            connection.set_read_timeout(None)?;
-            cmd("SET").arg(&["greeting", "hello"]).query::<()>(&mut connection)
-        });
+        let Ok(mut connection) = connect(port) else { return false };
+        connection.set_read_timeout(Some(HANG)).unwrap();
+        let answer = cmd("SET").arg(&["greeting", "hello"]).query::<()>(&mut connection);
+        let hangs = answer.as_ref().is_err_and(|error| error.is_timeout());
+        assert!(!hangs, "the server at port {port} has not answered within {HANG:?}");
         answer.is_ok()
     });
 }
