@@ -67,7 +67,7 @@ fn describe_skipped_lines(unknown: &[UnknownLine], place: &dyn Fn(Origin) -> Str
             0 => format!("  {} was skipped, because {reason}\n", place(*origin)),
             more => {
                 format!(
-                    "  {} and {} were skipped, because {reason}\n",
+                    "  {} was skipped, and {} too, because {reason}\n",
                     place(*origin),
                     count_with_noun(more, "similar line")
                 )

@@ -86,7 +86,7 @@ impl MixedTally {
                 format!("the shortest run with a violation has {events}: --seed {seed}")
             }
             (None, Some(Counterexample { seed, .. })) => {
-                format!("incomplete: a stall is suspected in the run with --seed {seed}")
+                format!("incomplete: the run with --seed {seed} seems to stall")
             }
             (None, None) if self.is_sufficient() => "no mixed run has a violation".to_owned(),
             (None, None) => "incomplete: no mixed run has a violation".to_owned(),

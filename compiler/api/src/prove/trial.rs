@@ -136,7 +136,7 @@ impl Trial {
         host: &dyn Host,
     ) -> Result<Self> {
         if subject.proved_judgements().next().is_none() && !subject.assumes_no_faults() {
-            return Ok(Self::Skipped("no proved claim can be checked on a run".to_owned()));
+            return Ok(Self::Skipped("no claim about runs was proved".to_owned()));
         }
         let Some(config) = named.map(Path::to_owned).or_else(|| beside(subject.files, file)) else {
             return Ok(Self::Skipped(

@@ -152,13 +152,14 @@ impl Case {
                     _ => format!("The last {steps} steps repeat"),
                 };
                 let (never, fulfilled) = if self.reference.is_convergence(claim) {
-                    ("is false at some point of each repetition", "stay true")
+                    ("is false at some point of each repetition", "true for good")
                 } else {
                     ("never becomes true", "true")
                 };
                 let others = match could_keep {
                     Some(true) => format!(
-                        " Other steps could still make it {fulfilled}, but this run avoids them."
+                        " At any point, other steps could make it {fulfilled}, but this run avoids \
+                         them."
                     ),
                     Some(false) => format!(" No other steps could make it {fulfilled}."),
                     None => String::new(),

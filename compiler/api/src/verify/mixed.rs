@@ -46,7 +46,7 @@ impl Case {
                 ", using the trace as a guide: the same command reproduces it".to_owned()
             }
             _ if self.findings.is_resumed => {
-                " by continuing one of its other runs: the same command reproduces it".to_owned()
+                " by branching off an earlier random run: the same command reproduces it".to_owned()
             }
             // Without `--runs`, a simulation shows the run, but looks for no cycle or stall.
             true if is_endless => format!(": `--seed {seed} --runs 1` reproduces it"),

@@ -128,7 +128,8 @@ fn add_uncovered_runs(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>) {
         let reason = describe_limit(limit);
         if expects_cut && !is_intended_limit(limit, &case.scope) {
             let reason = format!(
-                "{reason}; the configuration expects an incomplete search, but not with this limit"
+                "{reason}; the configuration expects an incomplete search, but does not set this \
+                 limit"
             );
             left_out.add(runs("some runs", &reason));
         } else {

@@ -151,7 +151,7 @@ impl Case {
         );
         if let Some(alone) = findings.remarks.alone {
             let steps = count_with_noun(alone, "step");
-            text.push_str(&format!("; the analysis of single nodes took {steps}"));
+            text.push_str(&format!("; exploring each node in isolation took {steps}"));
         }
         let is_verified = findings.conclusion() == Conclusion::Verified;
         if is_verified && findings.states_needed > *states {
@@ -393,7 +393,8 @@ impl Case {
         [
             said(
                 lying.is_some(),
-                "; evc built Byzantine messages only from values that honest nodes or clients send",
+                "; evc tried only some values in Byzantine messages, mainly those that honest \
+                 nodes or clients send",
             ),
             said(lying.is_some_and(|it| !it.uses_other_places()), " in the same field"),
             said(upgrade.is_some(), "; nodes may upgrade from the old version at any time"),

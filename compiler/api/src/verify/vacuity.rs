@@ -78,7 +78,7 @@ fn likely_vacuity_reason(case: &Case, Judgement { claim, status, .. }: &Judgemen
             format!("probably because {} never {verb}", join_with_and(&missing))
         }
         (.., Claim::Property(_)) => {
-            "because the observed classes never produce the values to check".to_owned()
+            "because no run produces the values that it would check".to_owned()
         }
         (.., Claim::Refinement(_)) => {
             "because no run has a step that the refinement applies to".to_owned()

@@ -93,9 +93,9 @@ impl Reading {
             ),
             Self::Seconds => (
                 "clock",
-                "the numbers of the timestamp are seconds and a fraction of a second".to_owned(),
+                "the timestamp consists of seconds and a fraction of a second".to_owned(),
                 "vector",
-                "read them as a vector clock",
+                "read it as a vector clock",
             ),
             Self::Sorted { node, after } => (
                 "order",

@@ -14,6 +14,13 @@ use crate::hiding::{Place, find_key_occurrences, is_index, last_key};
 use crate::json::{scalar_text, value_at_path};
 use crate::text;
 
+/// The first fix for a value that a line has only within some text.
+pub const HOW_TO_EXTRACT: &str =
+    "to read it, set `pattern` in the mapping to a regular expression that captures it";
+
+/// The fix for a nested key that only shares its name with a key of the mapping.
+pub const HOW_TO_IGNORE: &str = "to ignore it, set `objects = \"nested\"`";
+
 /// The values of a line, or of a part of it. A payload may also be an array or a scalar.
 #[derive(Clone, Debug)]
 pub struct Object {
@@ -245,9 +252,8 @@ impl Object {
                  to use the outer one"
             ),
             Doubt::Inside => format!(
-                "this line has `{key}` only inside a value that is not JSON; in the mapping, \
-                 capture it with a regular expression in `pattern`, or, if it is unrelated, write \
-                 `objects = \"nested\"` to leave it nested and unread"
+                "this line has `{key}` only inside a value that is not JSON; {HOW_TO_EXTRACT}; \
+                 {HOW_TO_IGNORE}"
             ),
             Doubt::Cut => format!("this line ends in the middle of the value of `{key}`"),
             Doubt::Omitted => format!(
@@ -282,9 +288,9 @@ impl Object {
         };
         if is_unread {
             return Err(format!(
-                "this line has `{path}` only in plain text, not as a key; in the mapping, capture \
-                 it with a regular expression in `pattern`, or skip the check of its state \
-                 variable with `[uncompared]`"
+                "this line has no key `{path}`, but its value may be in the line's free text; \
+                 {HOW_TO_EXTRACT}; to leave a state variable unchecked, list the variable under \
+                 `[uncompared]`"
             ));
         }
         Ok(())

@@ -373,7 +373,7 @@ fn send_hint(
     } else if is_overtaken {
         let name = &run.model.declaration(wanted.kind).name;
         format!(
-            "if the program may handle further events before it logs a send, add \
+            "if the program can log a send late, after it has handled other events, add \
              `late = [\"{name}\"]` to the mapping"
         )
     } else {

@@ -451,9 +451,8 @@ impl Translation {
                              (`forall x in xs`) or an event"
                         }
                         _ => {
-                            "the solver could pick a value outside this variable's type, such as \
-                             a negative `Nat`; take the value from an event, as in \
-                             `X observes v @ e`"
+                            "the solver could pick a value that this variable's type does not \
+                             have; take the value from an event, as in `X observes v @ e`"
                         }
                     };
                     return reject_claim(span, reason);

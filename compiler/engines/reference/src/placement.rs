@@ -52,7 +52,7 @@ impl ForeignStates {
         let Self { class, .. } = self;
         let nodes = self.node_names();
         format!(
-            "`{class}` uses a state variable that `main` does not give to {nodes}; evc computed \
+            "`{class}` reads a state variable that `main` does not run at {nodes}; evc computed \
              the value that it would have there"
         )
     }
@@ -61,8 +61,8 @@ impl ForeignStates {
     /// these states keep their initial values.
     pub fn rejection_reason(&self) -> String {
         format!(
-            "the verdict depends on a state variable in `{}` that `main` does not give to {}: \
-             restrict the variable to the nodes that have it, and give the others a default, as in \
+            "`{}` reads a state variable that `main` does not run at {}: read the variable only at \
+             the nodes that run it, and use a default at the others, as in \
              `(X @ nodes) ? (\\slf. {{0}})`",
             self.class,
             self.node_names()

@@ -6,7 +6,7 @@
 use super::fill::{Absent, Usage};
 use super::{Mapping, Objects, Rule};
 use crate::hiding::{Place, is_index, last_key};
-use crate::object::{Object, is_within};
+use crate::object::{HOW_TO_EXTRACT, HOW_TO_IGNORE, Object, is_within};
 
 /// A key of `[state]` that a line contains only as a field of a nested object, such as the `term`
 /// of a replicated log entry. The field counts as an unrelated value if the key itself occurs in
@@ -43,9 +43,8 @@ impl Mapping {
             let Some(place) = self.find_unread_occurrence(line, indexed) else { continue };
             if place.is_text {
                 return Err(format!(
-                    "this line has `{path}` only inside the value of `{}`; in the mapping, \
-                     capture it with a regular expression in `pattern`, or, if it is unrelated, \
-                     write `objects = \"nested\"` to leave it nested and unread",
+                    "this line has `{path}` only inside the value of `{}`; {HOW_TO_EXTRACT}; \
+                     {HOW_TO_IGNORE}",
                     place.path
                 ));
             }
@@ -88,19 +87,17 @@ impl Namesake {
     /// fix.
     pub fn error_message(&self) -> String {
         let Self { path, member, .. } = self;
-        let other =
-            "or, if it is unrelated, write `objects = \"nested\"` to leave it nested and unread";
         let keys = member.split('.').map(|key| if is_index(key) { "*" } else { key });
         let each = Vec::from_iter(keys).join(".");
         if each == *member {
             return format!(
-                "this line has `{member}` but no `{path}`; in the mapping, write `${member}` to \
-                 read that key, {other}"
+                "this line has `{member}` but no `{path}`; to read `{member}` instead, write \
+                 `${member}` in the mapping; {HOW_TO_IGNORE}"
             );
         }
         format!(
             "this line has `{member}` where the mapping expects `{path}`; in the mapping, write \
-             `[${each}]` to read all items, `${member}` to read this item, {other}"
+             `[${each}]` to read all items, or `${member}` to read this item; {HOW_TO_IGNORE}"
         )
     }
 }

@@ -124,7 +124,7 @@ impl fmt::Display for Report {
                 write!(f, "violated after {length}: the run ends without fulfilling the claim")?;
             }
             End::Fulfilled(outcome) => {
-                write!(f, "fulfilled despite the attack, by {outcome} after {length}")?;
+                write!(f, "fulfilled after {length}: the attack could not prevent {outcome}")?;
             }
         }
         if let End::Open = self.end {

@@ -29,7 +29,7 @@ use crate::verdicts::findings::{Reduced, Remarks};
 
 /// The reason that is reported for missing reductions if no attempt at the local analysis has
 /// succeeded.
-const UNANALYSED: &str = "the required analysis of single nodes reached a limit";
+const UNANALYSED: &str = "evc reached a limit while it explored each node in isolation";
 
 /// The reductions that are enabled and sound for a system and its claims.
 #[derive(Default)]

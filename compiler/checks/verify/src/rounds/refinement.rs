@@ -34,7 +34,7 @@ use crate::system::observations::Observations;
 use crate::system::observed_fault::has_fault_report;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::{Observable, Task};
-use crate::verdicts::evidence::{Applies, Evidence};
+use crate::verdicts::evidence::{Applies, Evidence, UNSHOWN_VIOLATION};
 use crate::verdicts::findings::{Ending, Role, Searched};
 use distributed::Distributed;
 use refined_step::{RefinedStep, refined_steps_for};
@@ -186,9 +186,7 @@ impl Refinement {
             }
             Verdict::Unshown(_, limit) => {
                 searched.limit = Some(meter.reason(limit));
-                let reason = "the search found signs of a violation, but reached a limit before it \
-                              could build a counterexample";
-                Evidence::Unknown(fault.unwrap_or_else(|| Refused::new(reason)))
+                Evidence::Unknown(fault.unwrap_or_else(|| Refused::new(UNSHOWN_VIOLATION)))
             }
             Verdict::Violated(run) => {
                 let is_refusal = run.violation == Violation::Refusal;

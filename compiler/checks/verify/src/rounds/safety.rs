@@ -24,7 +24,7 @@ use crate::scope::round::{Method, Question, Reason, Round};
 use crate::scope::supervisor::Meter;
 use crate::system::occurring::Gathered;
 use crate::system::task::{Observable, Task};
-use crate::verdicts::evidence::Evidence;
+use crate::verdicts::evidence::{Evidence, UNSHOWN_VIOLATION};
 use crate::verdicts::findings::{Ending, Environment, Role, Searched};
 
 /// The maximum number of states visited to find out whether proved claims are vacuous. It does not
@@ -312,9 +312,7 @@ impl Safety {
     fn report_unshown(&mut self, violation: Violation, searched: &mut Searched) {
         let claim = self.violated_claim(&violation);
         if let Some((_, evidence)) = searched.claims.iter_mut().find(|(it, _)| Some(*it) == claim) {
-            let reason = "the search found signs of a violation, but reached a limit before it \
-                          could build a counterexample";
-            *evidence = Evidence::Unknown(Refused::new(reason));
+            *evidence = Evidence::Unknown(Refused::new(UNSHOWN_VIOLATION));
         }
         if let (Violation::Fault(fault), Role::Safety(reduced)) = (violation, &mut searched.role) {
             reduced.remarks.unshown = Some(fault);

@@ -6,6 +6,10 @@ use evc_reference::Claim;
 use crate::monitor::{Application, ClaimMonitor, MonitoredClaim};
 use crate::system::task::Observable;
 
+/// The reason why a claim has no verdict if the search could not show a suspected violation.
+pub(crate) const UNSHOWN_VIOLATION: &str = "the search found signs of a violation, but reached a \
+                                            limit before it could build a counterexample";
+
 /// The result of a search for one claim.
 pub(crate) enum Evidence {
     /// The reference interpreter has confirmed that a run violates the claim.

@@ -238,8 +238,8 @@ fn what_cannot_be_read_is_named() {
           │
         == skipped: Some(0)
         counter: the log matches a run of the specification; 1 line explained by 3 events of 2 nodes; 4 other lines skipped, such as a.log:1
-          a.log:1 and 1 similar line were skipped, because evc found no key that identifies an event or state
-          a.log:3 and 1 similar line were skipped, because the mapping has no entry for `gc`
+          a.log:1 was skipped, and 1 similar line too, because evc found no key that identifies an event or state
+          a.log:3 was skipped, and 1 similar line too, because the mapping has no entry for `gc`
         1 message sent but never received; no unlogged event was inferred
         left out: 4 lines, because evc has found no event or state there
     "#]].assert_eq(&said.concat());

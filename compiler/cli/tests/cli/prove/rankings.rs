@@ -142,7 +142,7 @@ fn the_trial_tests_that_no_step_faults() {
         assumed: `fair delivery` (each message arrives, no node crashes or stops, and no function defined in the configuration has a run-time error); `no faults` (no step has a run-time error, such as an overflow)
         cross-check: a short search with `p.toml` finds a run-time error
 
-        p: 3 states, 3 transitions, depth 2; the analysis of single nodes took 4 steps
+        p: 3 states, 3 transitions, depth 2; exploring each node in isolation took 4 steps
         links: messages may be delayed, reordered or lost; no message is duplicated
         nodes: `a` may stop for good, or restart any number of times without losing state
         no property was checked: the search looked only for run-time errors

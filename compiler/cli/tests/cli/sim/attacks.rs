@@ -197,7 +197,7 @@ fn paxos_stays_undecided_without_a_clock() {
 fn paxos_bears_delays_below_its_patience() {
     let case = Case::new("patient", PAXOS, &[PATIENT]);
     expect![[r#"
-        attack on `termination`: fulfilled despite the attack, by `decision (1, 10)` after 36 steps and 61 ms
+        attack on `termination`: fulfilled after 36 steps and 61 ms: the attack could not prevent `decision (1, 10)`
           the attacker tries to keep two outcomes possible, but the run reaches a state in which each possible next message decides the outcome
             `propose` from r1 to l1 leads to `decision (1, 10)`
             `propose` from r2 to l1 leads to `decision (2, 10)`
@@ -233,7 +233,7 @@ fn aneris_stays_undecided_without_a_handover() {
 fn aneris_hands_over_a_slot_under_attack() {
     let case = Case::new("handover", ANERIS, &[]);
     expect![[r#"
-        attack on `termination`: fulfilled despite the attack, by `Delivers (1, (c1, 1), inr 10)` after 4340 steps and 242 ms
+        attack on `termination`: fulfilled after 4340 steps and 242 ms: the attack could not prevent `Delivers (1, (c1, 1), inr 10)`
           the attacker tries to keep two outcomes possible, but the run reaches a state in which each possible next message decides the outcome
             `pax_propose` to s1 leads to `Delivers (1, (c1, 1), inr 10)`
             `pax_propose` to s1 leads to `Delivers (3, (c1, 1), inr 10)`
@@ -263,7 +263,7 @@ fn aneris_sends_no_message_of_the_handover_without_an_attack() {
 fn the_attacker_gives_up_and_says_why() {
     let first = Case::deciding("first", 0, &[("choose", "10"), ("choose", "20")]);
     expect![[r#"
-        attack on `decided`: fulfilled despite the attack, by `decision 10` after 6 steps and 0 ms
+        attack on `decided`: fulfilled after 6 steps and 0 ms: the attack could not prevent `decision 10`
           the attacker tries to keep two outcomes possible, but the run reaches a state in which each possible next message decides the outcome
             `choose` to c leads to `decision 10`
             `choose` to c leads to `decision 20`
@@ -272,13 +272,13 @@ fn the_attacker_gives_up_and_says_why() {
     .assert_eq(&first.attack("decided", 0));
     let commit = Case::deciding("commit", 0, &[("begin", "()")]);
     expect![[r#"
-        attack on `decided`: fulfilled despite the attack, by `decision 1` after 9 steps
+        attack on `decided`: fulfilled after 9 steps: the attack could not prevent `decision 1`
           the attacker tries to keep two outcomes possible, but in the runs that it tried, only `decision 1` fulfils the claim
           with any one of `c`, `p1`, `p2` stopped, a trial run did not fulfil the claim: try `--crash-at c@0`
     "#]].assert_eq(&commit.attack("decided --schedule fifo", 0));
     let timer = Case::deciding("timer", 50, &[("begin", "()")]);
     expect![[r#"
-        attack on `decided`: fulfilled despite the attack, by `decision 0` after 10 steps
+        attack on `decided`: fulfilled after 10 steps: the attack could not prevent `decision 0`
           the attacker tries to keep two outcomes possible, but the run reaches a state in which each possible next message decides the outcome
             `late` to c leads to `decision 0`
             `vote` from p2 to c leads to `decision 1`
@@ -287,7 +287,7 @@ fn the_attacker_gives_up_and_says_why() {
     .assert_eq(&timer.attack("decided --schedule fifo", 0));
     let equal = Case::new("equal", TWO_THIRDS, &[("(1, 20)", "(1, 10)")]);
     expect![[r#"
-        attack on `termination`: fulfilled despite the attack, by `decision (1, 10)` after 15 steps and 20 ms
+        attack on `termination`: fulfilled after 15 steps and 20 ms: the attack could not prevent `decision (1, 10)`
           the attacker tries to keep two outcomes possible, but in the runs that it tried, only `decision (1, 10)` fulfils the claim
     "#]].assert_eq(&equal.attack("termination", 0));
     expect![[r#"

@@ -97,7 +97,7 @@ fn a_run_through_ever_later_rounds_violates_liveness() {
         10  a receives answer 2 from b
 
         This run violates the guarantee `ends`.
-        The last 6 steps repeat forever (apart from the data that `[verify.forget]` drops), and `exists e : Event. done'base observes () @ e` never becomes true. Other steps could still make it true, but this run avoids them.
+        The last 6 steps repeat forever (apart from the data that `[verify.forget]` drops), and `exists e : Event. done'base observes () @ e` never becomes true. At any point, other steps could make it true, but this run avoids them.
 
         violated
     "#]].assert_eq(&sketch.ends(1, "verify --trace run.jsonl"));

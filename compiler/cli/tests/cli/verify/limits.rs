@@ -91,7 +91,7 @@ fn more_local_transitions_prove_more() {
     let folder = folder("limits-local");
     expect![[r#"
         configuration: config.toml
-        round: 2 states, 1 transition, depth 1; the analysis of single nodes took 1 step
+        round: 2 states, 1 transition, depth 1; exploring each node in isolation took 1 step
         links: messages may be delayed, reordered or lost; no message is duplicated
         nodes: `n` may stop for good; no node restarts
         compiled correctly: checked on every step of the search (1 local transition)
@@ -213,7 +213,7 @@ fn a_circle_among_many_states_is_shown_soon() {
     let is_told = |line: &&str| !line.contains(['│', '├', '┊', '═']) && !line.is_empty();
     expect![[r#"
         configuration: config.toml
-        balls: 15625 states, 93750 transitions, depth 24; the analysis of single nodes took 30 steps
+        balls: 15625 states, 93750 transitions, depth 24; exploring each node in isolation took 30 steps
         additional random testing: 4 mixed runs (random schedules and failures), 5978 steps; to check liveness, 1 run had no failures towards the end
         links: messages may be delayed, reordered or lost; no message is duplicated
         nodes: `n` may stop for good; no node restarts

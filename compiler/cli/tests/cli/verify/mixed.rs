@@ -79,7 +79,7 @@ fn resumed_runs_find_what_independent_ones_miss() {
     let search = "verify lock.evml -c lock.toml --search mixed --runs 4000";
     let [one, two, many] = ["1", "2", "32"].map(|threads| run(search, &["--threads", threads]));
     assert_eq!(one.status, Some(1), "{}", one.out);
-    assert!(one.out.contains("by continuing one of its other runs"), "{}", one.out);
+    assert!(one.out.contains("by branching off an earlier random run"), "{}", one.out);
     assert_eq!([&two.out, &many.out], [&one.out; 2]);
 }
 

@@ -87,7 +87,7 @@ fn the_ring_of_three_is_verified() {
     assert_eq!(ended.status, Some(0), "{}", ended.err);
     expect![[r#"
         configuration: five.toml
-        leader_ring: 119 states, 127 transitions, depth 27; the analysis of single nodes took 79 steps
+        leader_ring: 119 states, 127 transitions, depth 27; exploring each node in isolation took 79 steps
         links: messages may be delayed, reordered, lost or duplicated without limit
         nodes: `n1`, `n2`, `n3`, `n4` and `n5` may each stop for good; no node restarts
         compiled correctly: checked on every step of the search (79 local transitions)
@@ -99,7 +99,7 @@ fn the_ring_of_three_is_verified() {
         verified: for any loss, duplication and delay of messages
 
         configuration: three.toml
-        leader_ring: 39 states, 38 transitions, depth 11; the analysis of single nodes took 37 steps
+        leader_ring: 39 states, 38 transitions, depth 11; exploring each node in isolation took 37 steps
         links: messages may be delayed, reordered, lost or duplicated without limit
         nodes: `n1`, `n2` and `n3` may each stop for good; no node restarts
         compiled correctly: checked on every step of the search (37 local transitions)
