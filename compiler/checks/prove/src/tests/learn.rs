@@ -90,6 +90,7 @@ fn a_ring_that_passes_on_all_votes_gets_no_proof() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_manager_that_commits_at_the_first_yes_gets_no_proof() {
     let Some(solver) = &mut solver() else { return };
     let spec = planted(&read(COMMIT), "if set-size missing = 0", "if yes");

@@ -54,7 +54,7 @@ fn check(seed: u64, folder: &Path, tally: &mut Tally) -> Result<(), String> {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn classic_protocols_are_proved_exactly_if_they_are_right() {
     if has_solver() {
         let tally = check_each_seed(0..6, "learning", check);

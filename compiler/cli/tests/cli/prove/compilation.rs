@@ -7,7 +7,7 @@ use crate::command::{end_of, evc, root, run_in};
 use crate::solver::has_solver;
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn all_systems_of_the_protocols_are_as_defined() {
     if !has_solver() {
         return;

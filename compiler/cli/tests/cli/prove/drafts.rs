@@ -285,7 +285,7 @@ fn a_false_lemma_does_not_hide_a_violated_claim() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn no_run_makes_a_lemma_of_the_large_proofs_false() {
     for path in
         ["raft-server/raft-server", "pbft/pbft", "pbft/pbft-paper", "four-fifths/four-fifths"]
