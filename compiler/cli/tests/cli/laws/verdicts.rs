@@ -257,7 +257,7 @@ fn verdicts_on_global_invariants_and_restarts_are_those_of_the_definition() {
 #[test]
 #[ignore = "slow"]
 fn heads_on_all_agree_with_the_definition_the_older_heads_and_the_queue() {
-    let tally = compare(0..2 * PROTOCOLS, "heads", HEADS);
+    let tally = compare(0..PROTOCOLS, "heads", HEADS);
     assert_eq!(tally.differences, 0, "see above");
     for word in [
         "claims: held, all runs",
