@@ -168,6 +168,7 @@ evc_tests::test_each! {
     #[ignore = "slow"]
     symmetry_groups,
     timed_delays,
+    unexplored_states,
     unfair_actions,
     unfinished_runs,
     #[ignore = "slow"]

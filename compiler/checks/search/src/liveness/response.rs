@@ -38,7 +38,8 @@ pub(crate) struct ViolatingPath {
     pub(crate) edges: Vec<u32>,
     /// The number of edges at the end that repeat for ever; 0 if the run ends.
     pub(crate) repeated: usize,
-    /// Whether another continuation could still have fulfilled the property.
+    /// Whether another continuation could still have fulfilled the property, or have reached an
+    /// unexplored state.
     pub(crate) could_keep: bool,
 }
 

@@ -23,8 +23,8 @@ pub struct ViolatingRun<M> {
     pub is_complete: bool,
     /// The number of choices at the end that repeat for ever; 0 if the run ends.
     pub repeated: usize,
-    /// Whether other choices could have fulfilled the property at any time.
-    pub could_keep: bool,
+    /// Whether other choices could have fulfilled the property at any time, if that is known.
+    pub could_keep: Option<bool>,
     /// The nodes that stop, so that messages to them need not arrive.
     pub stopped: Vec<Loc>,
 }
@@ -32,8 +32,13 @@ pub struct ViolatingRun<M> {
 impl<M> ViolatingRun<M> {
     /// Returns the empty run, for a property that is violated whatever happens.
     pub fn before_any_step() -> Self {
-        let choices = Vec::new();
-        Self { choices, is_complete: false, repeated: 0, could_keep: false, stopped: Vec::new() }
+        Self {
+            choices: Vec::new(),
+            is_complete: false,
+            repeated: 0,
+            could_keep: Some(false),
+            stopped: Vec::new(),
+        }
     }
 }
 
@@ -183,11 +188,14 @@ impl<M: Clone> StateGraph<M> {
     /// `stopping` stop.
     fn path_to_run(&self, violating_path: &ViolatingPath, stopping: &[NodeId]) -> ViolatingRun<M> {
         let choice = |edge: &u32| self.choices[self.graph.edge(*edge).event].clone();
+        // The search assumes that the property can be fulfilled from each unexplored state. So
+        // "cannot" is always right, but "can" may rest on that assumption alone.
+        let is_known = !violating_path.could_keep || self.graph.is_fully_explored();
         ViolatingRun {
             choices: violating_path.edges.iter().map(choice).collect(),
             is_complete: true,
             repeated: violating_path.repeated,
-            could_keep: violating_path.could_keep,
+            could_keep: is_known.then_some(violating_path.could_keep),
             stopped: stopping.iter().map(|node| self.nodes[node.index()]).collect(),
         }
     }

@@ -97,6 +97,11 @@ impl Graph {
         (state as usize) < self.ends.len() && self.cut.binary_search(&state).is_err()
     }
 
+    /// Whether the edges of all states are known.
+    pub(crate) fn is_fully_explored(&self) -> bool {
+        self.explored_count() == self.len && !self.has_cut_states()
+    }
+
     /// Returns the range of the IDs of the edges that leave `state`. It is empty for an unexplored
     /// state.
     pub(crate) fn edge_ids(&self, state: u32) -> Range<u32> {

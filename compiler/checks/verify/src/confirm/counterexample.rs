@@ -421,7 +421,7 @@ impl Task<'_> {
                             Err(reason) => return Ok(Err(Refuted::Judged(reason))),
                         };
                     self.announce_violation(Some(claim));
-                    let could_keep = Some(*could_keep);
+                    let could_keep = *could_keep;
                     let first = cycle + stopped.len() as u64;
                     return Ok(Ok(Found {
                         network,

@@ -190,17 +190,12 @@ impl Worker<'_> {
             choices: run.choices.clone(),
             is_complete: true,
             repeated: steps,
-            could_keep: true,
+            // One run does not show what other steps could do.
+            could_keep: None,
             stopped: run.stopped.clone(),
         };
-        let mut found = self.task.replay_lasso(claim, &violating_run, cycle, network)?.ok();
-        // One run shows neither what other steps could do, nor that no run is shorter.
-        if let Some(Found { end, length, .. }) = &mut found {
-            *length = Length::Any;
-            if let End::Repeated { could_keep, .. } = end {
-                *could_keep = None;
-            }
-        }
-        Ok(found)
+        let found = self.task.replay_lasso(claim, &violating_run, cycle, network)?.ok();
+        // One run does not show that no other run is shorter.
+        Ok(found.map(|found| Found { length: Length::Any, ..found }))
     }
 }

@@ -106,7 +106,8 @@ fn breaches(plays: bool, ends: bool, drop: u32) -> [Option<(usize, usize, bool)>
     assert_eq!(liveness.limit(), None);
     [Keeping::Always, Keeping::Possible].map(|keeping| {
         let found = liveness.runs.violating_run(&promise(0), keeping)?;
-        Some((found.choices.len(), found.repeated, found.could_keep))
+        let could_keep = found.could_keep.expect("the search has explored all states");
+        Some((found.choices.len(), found.repeated, could_keep))
     })
 }
 
