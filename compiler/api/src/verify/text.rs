@@ -393,8 +393,8 @@ impl Case {
         [
             said(
                 lying.is_some(),
-                "; evc tried only some values in Byzantine messages, mainly those that honest \
-                 nodes or clients send",
+                "; evc may not have tried all values in Byzantine messages: it tried mainly those \
+                 that honest nodes or clients send",
             ),
             said(lying.is_some_and(|it| !it.uses_other_places()), " in the same field"),
             said(upgrade.is_some(), "; nodes may upgrade from the old version at any time"),

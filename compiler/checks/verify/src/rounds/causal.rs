@@ -39,8 +39,9 @@ mod application;
 const PROGRESS_STATES: usize = 256;
 
 /// Why some claims cannot be judged on infinite runs.
-const AGAIN_AND_AGAIN: &str = "the search cannot check that something happens infinitely often; \
-                               to say that something eventually stays true, use `convergence`";
+const AGAIN_AND_AGAIN: &str = "the verdict depends on whether something happens infinitely often, \
+                               which the search cannot decide here; to say that something \
+                               eventually stays true, use `convergence`";
 
 /// The label of a step after which the run would violate the claim if it ended.
 const OPENS: LabelId = LabelId::new(0);
