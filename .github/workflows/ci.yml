@@ -18,7 +18,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      # The checks of upgrades and interfaces read released versions from the history.
+      # The checks of upgrades read released versions from the history.
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
