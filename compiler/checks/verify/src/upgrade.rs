@@ -47,10 +47,10 @@ impl Upgrade {
             .or_else(|| self.discontinuity_obstacle(reference, claim))
     }
 
-    /// Returns a reason to reject the global `claim` if it reads a state of the shadow that can
-    /// differ from the real state of a node.
+    /// Returns a reason to reject `claim` if it is about the current states of the nodes, and reads
+    /// a state of the shadow that can differ from the real state of a node.
     fn discontinuity_obstacle(&self, reference: &Reference, claim: Claim) -> Option<Refused> {
-        if !reference.is_global(claim) {
+        if !reference.is_global(claim) && !reference.is_convergence(claim) {
             return None;
         }
         let hir = reference.hir();

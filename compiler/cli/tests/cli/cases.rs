@@ -174,6 +174,7 @@ evc_tests::test_each! {
     #[ignore = "slow"]
     unjudged_claims,
     unreached,
+    upgraded_convergences,
     #[ignore = "slow"]
     #[ignore = "slow"]
     upgraded_states,

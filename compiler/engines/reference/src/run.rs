@@ -255,6 +255,11 @@ impl Run {
         all.iter().filter(|loc| !stopped.contains(loc)).map(|loc| (*loc, received(loc))).collect()
     }
 
+    /// Returns the point at which the last process of `node` took over in an upgrade, if it did.
+    pub(crate) fn last_takeover(&self, node: Loc) -> Option<Takeover> {
+        self.lives.get(*self.end.lives.get(&node)?)?.takeover.clone()
+    }
+
     /// Whether a node has crashed or stopped by the end.
     pub(crate) fn has_stopped(&self, node: Loc) -> bool {
         self.end.stopped.contains(&node)

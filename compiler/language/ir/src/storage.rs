@@ -15,6 +15,7 @@ use smol_str::SmolStr;
 use crate::system::{FunctionId, GroupId, MachineId, System, TypeKind};
 use crate::ty::Ty;
 use description::Description;
+pub use description::changed_variables;
 
 /// The description of the stored states of a system, which all engines share.
 #[derive(Clone, Debug, PartialEq, Eq)]

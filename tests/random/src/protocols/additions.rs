@@ -103,8 +103,10 @@ pub fn add_restarts(protocol: &mut Protocol, rng: &mut Rng) {
 ///
 /// The condition `inside` holds in most first states, so it can be a bound. The invariant
 /// `stays_inside` has the same text. The condition `anywhere` reads as much, but is always true.
+/// Nodes store the state of the process `Fixed`, which never changes.
 pub fn add_heads(protocol: &mut Protocol, rng: &mut Rng) {
     let mut declarations = "class Several = (\\slf. \\p. \\r. {p; r.one}) o (P'state, R'state) ;;\n\
+                            process Fixed = \\slf. 1 on go slf n s = {out'send ann s | n > 99} ;;\n\
                             let weight (w : (Loc * Int) Bag) = bag-size w + bag-size {n | (l, n) in w, n > 0} ;;\n"
         .to_owned();
     for property in ["invariant joint", "convergence settles", "condition seen"] {
@@ -118,7 +120,7 @@ pub fn add_heads(protocol: &mut Protocol, rng: &mut Rng) {
          condition anywhere on {bound} + 1000000 ;;\n"
     );
     for kind in ["invariant", "convergence"] {
-        let class = pick(&["S", "T", "P'state", "Same"], rng);
+        let class = pick(&["S", "T", "P'state", "Same", "Fixed'state"], rng);
         let relation = pick(&["x = y", "x <= y + 1", "x = y or x * y = 0"], rng);
         // The older convergence is about all nodes, and takes no `@`.
         let (older_nodes, nodes) = match kind {
@@ -138,7 +140,7 @@ pub fn add_heads(protocol: &mut Protocol, rng: &mut Rng) {
              forall (_, x) in m : forall (_, y) in {second} : {relation} ;;\n"
         );
     }
-    protocol.add(&declarations, "Null");
+    protocol.add(&declarations, "Fixed");
     if rng.below(4) == 0 {
         let header = pick(&["f x", "f y", "f z"], rng);
         let first = format!("[[messages]]\nto = \"a\"\nheader = \"{header}\"\nvalue = \"1\"\n");

@@ -1,10 +1,10 @@
 //! Decides whether a state class continues through a takeover as if the node had always run the new
 //! version.
 //!
-//! A global invariant reads the states of the shadow, which follow the new specification from the
-//! first event of a node on. They are the node's real states only if both versions run them alike,
-//! and if the takeover keeps their values. A state that neither version stores has no real value
-//! that could differ.
+//! A global invariant or a convergence reads the states of the shadow, which follow the new
+//! specification from the first event of a node on. They are the node's real states only if both
+//! versions run them alike, and if the takeover keeps their values. A state that neither version
+//! stores has no real value that could differ.
 
 use std::collections::BTreeSet;
 
@@ -31,7 +31,7 @@ pub(super) enum Cause {
 }
 
 impl Cause {
-    /// Returns the explanation of why an invariant about the class `name` has no verdict.
+    /// Returns the explanation of why a claim about the class `name` has no verdict.
     pub(super) fn explanation(self, name: &str) -> String {
         let problem = match self {
             Self::Moved(node) => format!(

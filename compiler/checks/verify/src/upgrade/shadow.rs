@@ -55,7 +55,9 @@ impl Shadow {
                 var.parts.iter().any(|name| variable.names.contains(name))
                     || variable.span == var.span && variable.is_placed
             };
-            let variable = upgrade.variables.iter().find(is_it)?;
+            // Several states of one definition can have the same name.
+            let candidates = upgrade.variables.iter().filter(is_it);
+            let variable = candidates.min_by_key(|variable| variable.span != var.span)?;
             let is_same = var.parts == variable.names && var.ty == variable.ty;
             Some((VarId(id), variable.id, variable.is_placed && is_same))
         });

@@ -8,7 +8,7 @@ use evc_deployment::Deployment;
 use evc_hir::ty::Con;
 use evc_hir::{self as hir, DefId, Direction, ExprKind, Hir, TypeDef, TypeDefId, TypeDefKind};
 use evc_interp::{Message, Messages, Program};
-use evc_ir::storage::Storage;
+use evc_ir::storage::{Storage, changed_variables};
 use evc_ir::{PartName, StateVar, System, Ty, VarId};
 use evc_reference::Reference;
 use evc_runtime::upgrade::{Change, Description, Layout, Plan, Table};
@@ -32,8 +32,8 @@ pub struct Upgrade {
     pub(super) novelties: BTreeMap<DefId, Novelty>,
     /// The variables of the new version that record events.
     pub(super) variables: Vec<Variable>,
-    /// The states of the new specification that a global invariant cannot follow through a
-    /// takeover.
+    /// The states of the new specification that a global invariant or a convergence cannot follow
+    /// through a takeover.
     pub(super) discontinuities: Vec<Discontinuity>,
     /// Why observations cannot be trusted, if a step has found a reason.
     doubt: Mutex<Option<String>>,
@@ -67,7 +67,9 @@ pub(super) struct Variable {
     pub span: Span,
     /// Whether the reference interpreter can identify the variable by its span alone.
     pub is_placed: bool,
-    /// Whether the old version has it with the same definition.
+    /// The variable of the old version that has one of its names, if there is one.
+    namesake: Option<VarId>,
+    /// Whether the old version has it with the same definition, and the takeover keeps its value.
     pub is_unchanged: bool,
     /// The nodes at which the new version runs an instance of the variable that the old version
     /// lacks.
@@ -156,13 +158,14 @@ impl Upgrade {
         new.remembered = Arc::new(new.remembered().without_names()).into();
         let drop = new.config.drop.clone();
         let changes = Plan::new(&before.layout, &after.layout, &drop).changes();
-        let mut variables = recording_variables(&new.analysis.hir, &system, &changes, &novelties);
+        let mut variables =
+            recording_variables(&new.analysis.hir, &old_system, &system, &changes, &novelties);
         let nodes: Vec<Loc> = new.config.internal().collect();
         let comparison = StateComparison { old: &before.reference, new: &after.reference, nodes };
         let old_variables = &old_system[old_system.root].vars;
         let mut discontinuities = Vec::new();
         for variable in &mut variables {
-            if let Some(was) = old_variables.iter().find(|old| variable.shares_name_with(old)) {
+            if let Some(was) = variable.namesake.map(|id| &old_variables[id.index()]) {
                 let moves = comparison.find_moves(was.span, variable.span).map_err(other_error)?;
                 discontinuities.extend(moves.discontinuity(variable.span));
                 variable.started = moves.started;
@@ -289,9 +292,19 @@ fn declare_unhandled_message(hir: &mut Hir, header: &Header, like: Option<&hir::
     });
 }
 
-/// Returns the variables of the root machine of `system` that record events.
+/// Returns the variable of the root machine of `old` that has a name of the new variable `var`.
+/// States that one definition writes alike share their name, so the ID decides among them.
+fn find_namesake(old: &System, id: VarId, var: &StateVar) -> Option<VarId> {
+    let all = old[old.root].vars.iter().zip((0..).map(VarId));
+    let namesakes = all.filter(|(old, _)| old.parts.iter().any(|name| var.parts.contains(name)));
+    namesakes.map(|(_, old_id)| old_id).min_by_key(|old_id| *old_id != id)
+}
+
+/// Returns the variables of the root machine of `system` that record events. `changes` are those of
+/// the takeover from `old`.
 fn recording_variables(
     hir: &Hir,
+    old: &System,
     system: &System,
     changes: &[Change],
     novelties: &BTreeMap<DefId, Novelty>,
@@ -309,14 +322,24 @@ fn recording_variables(
         });
     }
     let all = &system[system.root].vars;
-    let vars = all.iter().zip(0..).filter(|(var, _)| !var.parts.is_empty());
+    let [old_changing, changing] = [old, system].map(|it| changed_variables(it, &it[it.root]));
+    let vars = all.iter().zip((0..).map(VarId)).filter(|(var, _)| !var.parts.is_empty());
     let variables = vars.map(|(var, id)| {
         let is_bag = matches!(var.ty, Ty::Bag(_)) && crowded.contains(&var.span);
         let is_alone = all.iter().filter(|other| other.span == var.span).count() == 1;
         let mut names = var.parts.iter().flat_map(|name| [&name.short, &name.long]);
-        let is_kept = names.any(|name| changes.contains(&Change::Kept(name.to_string())));
+        let namesake = find_namesake(old, id, var);
+        // A takeover computes a constant anew, so `changes` does not mention it.
+        let is_constant =
+            namesake.is_some_and(|was| !old_changing.contains(&was) && !changing.contains(&id));
+        // `changes` numbers the states that share a name. Only the same version keeps those.
+        let is_same_version = namesake.is_some() && old.version == system.version;
+        let is_kept = is_constant
+            || is_same_version
+            || names.any(|name| changes.contains(&Change::Kept(name.to_string())));
         Variable {
-            id: VarId(id),
+            id,
+            namesake,
             names: var.parts.clone(),
             ty: var.ty.clone(),
             span: var.span,

@@ -268,6 +268,8 @@ fn heads_on_all_agree_with_the_definition_the_older_heads_and_the_queue() {
         "twins: invariant violated",
         "twins: convergence verified",
         "twins: convergence violated",
+        "upgrade: verified",
+        "upgrade: violated",
         &format!("queue: {}", heads::EQUAL_QUEUE),
     ] {
         assert!(tally.verdicts.contains_key(word), "{word}: {tally:?}");

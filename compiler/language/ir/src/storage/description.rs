@@ -174,7 +174,7 @@ impl<'s> Description<'s> {
 }
 
 /// Returns the variables that some action of `machine` changes.
-fn changed_variables(system: &System, machine: &Machine) -> BTreeSet<VarId> {
+pub fn changed_variables(system: &System, machine: &Machine) -> BTreeSet<VarId> {
     let mut changed = BTreeSet::new();
     for action in &machine.actions {
         visit::each_stmt(&action.body, &mut |stmt| match &stmt.kind {

@@ -10,11 +10,12 @@ use evc_runtime::rng::Rng;
 use evc_runtime::sim::Pending;
 use evc_runtime::{Header, Value};
 use evc_search::{Network, Stops};
+use evc_verify::Status;
 
 use super::case::{Case, Compared};
 use super::input::Input;
 use super::oracle::Runs;
-use super::relations::{VERIFIED, VIOLATED, verdict};
+use super::relations::{UNSTORABLE, VERIFIED, VIOLATED, verdict};
 use super::verification::{Verification, told};
 use super::{mixed, witnesses};
 
@@ -48,6 +49,7 @@ pub fn compare(case: &Case) -> Compared<Vec<String>> {
         ("monitors", mixed::monitors(case)),
         ("monitor of the condition", mixed::monitors(&reaching)),
         ("twins", compare_with_older_heads(case)),
+        ("upgrade", check_upgrade_to_itself(case)),
         ("queue", compare_with_queues(case)),
     ];
     let mut words = Vec::new();
@@ -75,6 +77,28 @@ fn compare_with_older_heads(case: &Case) -> Compared<Vec<String>> {
         if on_two == on_all {
             words.push(format!("{kind} {on_all}"));
         }
+    }
+    Ok(words)
+}
+
+/// Checks that an upgrade to the same text keeps each state that the claims about two nodes read.
+fn check_upgrade_to_itself(case: &Case) -> Compared<Vec<String>> {
+    let plain = case.input.plain();
+    let upgraded = case.variant(Input { old: Some(plain.text().to_owned()), ..plain }, "itself");
+    let verification = match Verification::new(&upgraded, &[]) {
+        Err(why) if UNSTORABLE.iter().any(|reason| why.contains(reason)) => return Ok(Vec::new()),
+        prepared => prepared?,
+    };
+    let mut words = Vec::new();
+    for name in ["invariant_on_two", "convergence_on_two"] {
+        let claim = verification.reference.claim(name).expect("the text has this claim");
+        let findings = verification.search(&[claim])?;
+        if let Status::NotEvaluated(reason) = &findings.claims[0].status
+            && reason.contains("the two versions")
+        {
+            return Err(format!("{name} is not evaluated: {reason}"));
+        }
+        words.push(verdict(&findings).to_owned());
     }
     Ok(words)
 }

@@ -16,7 +16,8 @@ use super::{contexts, interruption, selections};
 const LAWS_DRAWN: usize = 3;
 
 /// The only reason why an upgrade of a random protocol may be refused, in its two wordings.
-const UNSTORABLE: [&str; 2] = ["contains functions or messages", "contains messages, so it cannot"];
+pub const UNSTORABLE: [&str; 2] =
+    ["contains functions or messages", "contains messages, so it cannot"];
 
 /// The instances of some random laws for a protocol.
 pub fn draw(input: &Input, seed: u64) -> Vec<(Law, Instance)> {

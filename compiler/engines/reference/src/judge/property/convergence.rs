@@ -117,7 +117,7 @@ impl<'a> Judge<'a> {
         if !reference.program.hir.messages.iter().any(|message| message.is_fair()) {
             return Ok(false);
         }
-        let mut past = Past::new(loc);
+        let mut past = Past::new(loc).with_takeover(self.run.last_takeover(loc));
         for msg in received {
             stack::spend_work(WORK_OF_CLASS);
             past.receive(reference, msg.clone())?;
@@ -131,7 +131,8 @@ impl<'a> Judge<'a> {
     fn values_after_messages(&self, class: &Part, loc: Loc, received: &[Msg]) -> Decided<Bag> {
         // No class observes the message with which a node boots.
         let nothing = Msg { header: Header::boot(), body: Value::Unit, authentic: false };
-        let mut past = Past::with_events(loc, [received, &[nothing]].concat());
+        let past = Past::with_events(loc, [received, &[nothing]].concat());
+        let mut past = past.with_takeover(self.run.last_takeover(loc));
         let order = past.full_order();
         let count = past.len();
         let mut here = Here { reference: self.reference, past: &mut past };
