@@ -156,6 +156,7 @@ evc_tests::test_each! {
     refined_outputs,
     replay,
     restarts,
+    several_values,
     shared_folder,
     #[ignore = "slow"]
     shortest_runs,

@@ -29,19 +29,28 @@ process Sender = \slf. 0
 enable tick from ((\slf. \n. if n < most then {()} else {}) o Sender'memory) @ {sender} ;;
 process Receiver = \slf. 0
   on count slf n last = (n, if n < last then {alarm'send sender ()} else {}) ;;
+class Recent = (\slf. \last. {last; last / 2}) o Receiver'state ;;
 invariant bounded on all r in Receiver'state == map-at receiver r <= most ;;
 main Sender @ {sender} || Receiver @ {receiver}
 ";
 
-fn draw_condition(name: &str, rng: &mut Rng) -> String {
-    let terms = ["map-at sender s", "map-at receiver r", "bag-size w"];
+/// The head of each condition. The class `Recent` has two values at a node.
+const HEAD: &str = "all s in Sender'state and all r in Receiver'state and all v in Recent \
+                    and all w in count'undelivered";
+
+fn draw_body(rng: &mut Rng) -> String {
+    let terms = ["map-at sender s", "map-at receiver r", "map-at receiver v", "bag-size w"];
     let mut comparison = || {
-        let term = terms[rng.below(3) as usize];
+        let term = terms[rng.below(4) as usize];
         let operator = ["=", ">", "<"][rng.below(3) as usize];
         format!("{term} {operator} {}", rng.below(3))
     };
-    let head = "all s in Sender'state and all r in Receiver'state and all w in count'undelivered";
-    format!("condition {name} on {head} == {} & {} ;;\n", comparison(), comparison())
+    format!("{} & {}", comparison(), comparison())
+}
+
+/// Returns the specification with some further declarations.
+fn relay_with(declarations: impl Iterator<Item = String>) -> String {
+    RELAY.replace("main ", &format!("{}main ", declarations.collect::<String>()))
 }
 
 fn draw_configuration(rng: &mut Rng) -> String {
@@ -80,8 +89,9 @@ fn list<'j>(object: &'j Json, key: &str) -> &'j [Json] {
 fn check(seed: u64) -> [usize; 2] {
     let rng = &mut Rng::new(seed);
     let folder = &folder(&format!("reached-{seed}"));
-    let conditions = CONDITIONS.map(|name| draw_condition(name, rng)).concat();
-    file(folder, "relay.evml", &RELAY.replace("main ", &format!("{conditions}main ")));
+    let bodies = CONDITIONS.map(|name| (name, draw_body(rng)));
+    let condition = |(name, body): &(_, _)| format!("condition {name} on {HEAD} == {body} ;;\n");
+    file(folder, "relay.evml", &relay_with(bodies.iter().map(condition)));
     let configuration = draw_configuration(rng);
     file(folder, "relay.toml", &configuration);
 
@@ -128,6 +138,14 @@ fn check(seed: u64) -> [usize; 2] {
             is_unreachable(&count["condition"]),
             "{count} in {folder:?}"
         );
+    }
+
+    let negated = |(name, body): &(_, _)| format!("invariant {name} on {HEAD} == !({body}) ;;\n");
+    file(folder, "relay.evml", &relay_with(bodies.iter().map(negated)));
+    for name in CONDITIONS {
+        let command = &format!("verify relay.evml -c relay.toml --only {name} --runs 0");
+        let holds = json(folder, command)["answer"] == "yes";
+        assert_eq!(holds, is_unreachable(&Json::from(name)), "`{command}` in {folder:?}");
     }
 
     file(folder, "relay.evml", RELAY);

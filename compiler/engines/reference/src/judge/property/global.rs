@@ -280,8 +280,8 @@ impl Judge<'_> {
     }
 
     /// Returns values of the changes in `group` that violate the property, if there are any. If a
-    /// class has several values at a node, the body must hold for every choice, both to satisfy a
-    /// claim and to reach a condition.
+    /// class has several values at a node, one choice is enough, both to violate a claim and to
+    /// reach a condition.
     fn find_clash(
         &mut self,
         applied: &Applied,
@@ -291,25 +291,19 @@ impl Judge<'_> {
     ) -> Decided<Option<Clash>> {
         let property = applied.property;
         let bags = self.undelivered_bags(property, history, group)?;
-        let mut reached = None;
         for chosen in value_combinations(property, history, group)? {
             let env = self.bind_choice(applied, &chosen, &bags)?;
             let is_clash = if property.is_claim() {
                 self.is_violated(property, &env, tally)?
-            } else if self.satisfies_condition(property, &env, tally)? {
-                reached.is_none()
             } else {
-                return Ok(None);
+                self.satisfies_condition(property, &env, tally)?
             };
             if is_clash {
                 let assignment = Assignment { env, quantified: self.counterexample.clone() };
-                reached = Some(Clash { chosen, bags: bags.clone(), assignment });
-                if property.is_claim() {
-                    break;
-                }
+                return Ok(Some(Clash { chosen, bags, assignment }));
             }
         }
-        Ok(reached)
+        Ok(None)
     }
 
     /// Whether the body of a condition is certainly true for these values of its variables.
