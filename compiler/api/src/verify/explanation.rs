@@ -10,7 +10,6 @@ use evc_verify::{End, FalseLemma, Found, Length};
 
 use super::case::Case;
 use super::covered::named;
-use super::unreached::message_name;
 use super::{emitted, reach};
 use crate::error::Result;
 use crate::style::Style;
@@ -201,7 +200,7 @@ impl Case {
     /// Returns the sentence that names the enabled actions that the run never takes because they
     /// are not fair. It is empty if there are none.
     fn explain_postponed_actions(&self, end: End) -> String {
-        let name = |id: &_| format!("`{}`", message_name(self.reference.hir(), *id));
+        let name = |id: &_| format!("`{}`", self.reference.hir().message_name(*id));
         let names: Vec<String> = self.findings.postponed.iter().map(name).collect();
         let enabled = match &names[..] {
             [] => return String::new(),

@@ -1,7 +1,7 @@
 //! The actions, messages and handlers that a verification has not reached, as text and as JSON.
 
 use evc_base::join_with_and;
-use evc_hir::{Direction, Hir, MessageId};
+use evc_hir::{Direction, MessageId};
 use evc_reference::handlers::Handler;
 use evc_search::Faults;
 use serde::Serialize;
@@ -35,7 +35,7 @@ impl Case {
         let hir = self.reference.hir();
         let (actions, messages): (Vec<MessageId>, Vec<MessageId>) =
             unreached.messages.iter().partition(|id| hir[**id].direction == Direction::Action);
-        let name = |id| message_name(hir, id);
+        let name = |id| hir.message_name(id);
         let handlers = unreached.handlers.iter();
         (!unreached.messages.is_empty() || !unreached.handlers.is_empty()).then(|| Member {
             certain: unreached.is_certain,
@@ -70,14 +70,6 @@ impl Case {
         let extent = if certain { "never happens" } else { "not seen in this search" };
         let but = if may_fault { " (not counting steps with a run-time error)" } else { "" };
         format!("{extent}: {}{but}\n", parts.join("; "))
-    }
-}
-
-/// The name of a message or an action, with the prefix of its include.
-pub(super) fn message_name(hir: &Hir, id: MessageId) -> String {
-    match hir[id].include {
-        Some(include) => format!("{}_{}", hir[include].name, hir[id].name),
-        None => hir[id].name.to_string(),
     }
 }
 

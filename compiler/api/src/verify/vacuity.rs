@@ -8,7 +8,6 @@ use evc_reference::Claim;
 use evc_verify::{Judgement, Status};
 
 use super::case::Case;
-use super::unreached::message_name;
 
 /// Returns clauses such as
 /// ``; `a` is vacuous, because …`` for the claims that are vacuous in all `cases`, one clause per
@@ -64,14 +63,14 @@ fn likely_vacuity_reason(case: &Case, Judgement { claim, status, .. }: &Judgemen
         reference.headers().get(id.0 as usize).is_some_and(|header| observed.contains(header))
     };
     let missing = case.findings.unreached.messages.iter().filter(is_observed);
-    let missing: Vec<_> = missing.map(|id| format!("`{}`", message_name(hir, *id))).collect();
+    let missing: Vec<_> = missing.map(|id| format!("`{}`", hir.message_name(*id))).collect();
     let output = reference.proposition(*claim).and_then(|it| output_before_node_event(hir, it));
     match (status, output, claim) {
         (Status::Unsupposed(reason), ..) => format!("because {reason}"),
         (_, Some(output), _) => format!(
             "probably because `{}` is an output, and `x before y` is always false if `x` is an \
              output and `y` an event of a node",
-            message_name(hir, output)
+            hir.message_name(output)
         ),
         _ if !missing.is_empty() => {
             let verb = if missing.len() == 1 { "happens" } else { "happen" };

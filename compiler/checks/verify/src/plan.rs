@@ -229,6 +229,7 @@ impl<'a> Plan<'a> {
     fn new(mut whole: Task<'a>, liars: Option<Liars<'a>>, claims: &[Claim]) -> Outcome<Self> {
         let instances = Instances::new(&whole, claims);
         whole.observes_whole_values = instances.has_general();
+        whole.tracked_headers = whole.headers_tracked_for(claims);
         let portfolio = || Portfolio::new(claims, liars.as_ref().is_some_and(Liars::are_sampled));
         let mut plan = Self {
             rounds: VecDeque::new(),

@@ -169,6 +169,7 @@ evc_tests::test_each! {
     #[ignore = "slow"]
     symmetry_groups,
     timed_delays,
+    undelivered_growth,
     unexplored_states,
     unfair_actions,
     unfinished_runs,

@@ -381,6 +381,14 @@ impl Hir {
     pub fn find_condition(&self, name: &str) -> Option<PropertyId> {
         self.conditions().find_map(|(own, id)| (own == name).then_some(id))
     }
+
+    /// Returns the name of a message or an action, with the prefix of its include.
+    pub fn message_name(&self, id: MessageId) -> String {
+        match self[id].include {
+            Some(include) => format!("{}_{}", self[include].name, self[id].name),
+            None => self[id].name.to_string(),
+        }
+    }
 }
 
 impl Property {

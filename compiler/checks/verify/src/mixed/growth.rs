@@ -4,23 +4,24 @@
 //! mixed runs. Each run holds back some kinds of messages, because a fair run often ends, while a
 //! run that keeps a message waiting goes on. A part of the state counts as growing if it is larger
 //! each time the length of the run has doubled. That is evidence, not a proof: a bound may lie
-//! beyond the end of the run.
+//! beyond the end of the run. A run that leaves the bound on states shows no growth.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
+use evc_hir::MessageId;
 use evc_interp::Message;
 use evc_runtime::rng::Rng;
 use evc_runtime::{Header, Loc, Process, Schema, Value};
-use evc_search::{Faults, Network, Pending, Walk};
+use evc_search::{Faults, Network, Pending, System};
 use evc_spec::Forgotten;
 
 use super::instrumented::mixed_run_network;
 use super::monitors::Monitors;
 use super::policy::Policy;
-use super::runner::{Runner, Tag};
+use super::runner::{Alarm, Runner};
 use super::scheduler::{Continuation, Scheduler};
-use crate::error::Outcome;
+use crate::error::{Outcome, other_error};
 use crate::scope::supervisor::Meter;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::Task;
@@ -43,12 +44,23 @@ const REPORTED_MAX: usize = 4;
 /// A part of a state that can grow.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Part {
+    /// The undelivered messages with a header, if a claim or the bound reads them. They include the
+    /// copies that the network has dropped.
+    Undelivered(Header),
     /// The equal messages with a header in flight to a node.
     Pile(Header, Loc),
     /// A state variable of a node.
     Variable(String, Loc),
     /// The bodies of the messages in flight with a header.
     Body(Header),
+}
+
+impl Part {
+    /// Returns the header of the messages, if the part is a bag of undelivered messages.
+    fn undelivered_header(&self) -> Option<&Header> {
+        let Self::Undelivered(header) = self else { return None };
+        Some(header)
+    }
 }
 
 /// How large a part is.
@@ -121,43 +133,59 @@ pub(crate) fn describe_growing_parts(
     task: &Task<'_>,
     meter: &mut dyn Meter,
 ) -> Outcome<Vec<String>> {
-    // These runs would report growth that the bound on states already stops.
-    if task.bound.is_some() {
-        return Ok(Vec::new());
-    }
+    let system = build_measured_system(task)?;
     let mut all = BTreeMap::new();
     let mut with_growth = 0;
     for seed in 0..RUNS {
-        let grown = measure_run(task, seed, meter)?;
+        let grown = measure_run(task, &system, seed, meter)?;
         with_growth += usize::from(!grown.is_empty());
         all.extend(grown);
         if with_growth == RUNS_WITH_GROWTH {
             break;
         }
     }
+    let bags: Vec<Header> = all.keys().filter_map(Part::undelivered_header).cloned().collect();
     let mut all: Vec<(Part, Grown)> = all.into_iter().collect();
-    all.retain(|(part, _)| !is_forgotten(task, part));
+    // `--copies` would limit such a pile but not its bag, while a bound on the bag limits both.
+    let is_in_bag = |part: &Part| matches!(part, Part::Pile(header, _) if bags.contains(header));
+    all.retain(|(part, _)| !is_forgotten(task, part) && !is_in_bag(part));
     // If the same part grows at several nodes, only one of them is reported.
     all.dedup_by(|(one, _), (other, _)| match (one, other) {
+        // There is only one bound, so one sentence limits all bags.
+        (Part::Undelivered(_), Part::Undelivered(_)) => true,
         (Part::Pile(one, _), Part::Pile(other, _)) => one == other,
         (Part::Variable(one, _), Part::Variable(other, _)) => one == other,
         _ => false,
     });
-    Ok(all
-        .iter()
-        .take(REPORTED_MAX)
-        .map(|(part, grown)| describe_growth(task, part, grown))
-        .collect())
+    let reported = all.iter().take(REPORTED_MAX);
+    reported.map(|(part, grown)| describe_growth(task, part, grown, &bags)).collect()
 }
 
-/// Makes one run under a [steady policy](Policy::random_steady), and returns the parts that grow in
-/// it.
-fn measure_run(task: &Task<'_>, seed: u64, meter: &mut dyn Meter) -> Outcome<Vec<(Part, Grown)>> {
-    let (system, _) = task.setup(mixed_run_network(task)).build_uncached_system()?;
+/// Builds the system for the measured runs. Its processes keep the values that the bound reads.
+fn build_measured_system(task: &Task<'_>) -> Outcome<System<DifferentialProcess>> {
+    let network = mixed_run_network(task);
+    if task.bound.is_none() {
+        return Ok(task.setup(network).build_uncached_system()?.0);
+    }
+    let lowered = task.lower_observed(&[]).map_err(other_error)?;
+    let program = task.deployment.program(&lowered.system)?;
+    Ok(task.system_for_walks(&lowered, &program, network)?.0)
+}
+
+/// Makes one run of `system` under a [steady policy](Policy::random_steady), and returns the parts
+/// that grow in it.
+fn measure_run(
+    task: &Task<'_>,
+    system: &System<DifferentialProcess>,
+    seed: u64,
+    meter: &mut dyn Meter,
+) -> Outcome<Vec<(Part, Grown)>> {
     let declared = task.deployment.analysis.hir.messages.len();
+    let bound = task.bound.as_ref();
     let mut monitors =
-        Monitors::new(Vec::new(), task.plain.schema(), declared, Vec::new(), Vec::new(), None);
-    let mut runner = Runner::new(&system, &mut monitors, Faults::Allowed);
+        Monitors::new(Vec::new(), task.plain.schema(), declared, Vec::new(), Vec::new(), bound)
+            .with_undelivered(task.traffic_with_headers(task.tracked_headers.clone())?);
+    let mut runner = Runner::new(system, &mut monitors, Faults::Allowed);
     let rng = &mut Rng::new(seed);
     let policy = Policy::random_steady(rng, system.network());
     let mut scheduler = Scheduler::new(&mut runner, rng, &policy, Continuation::Nothing, None);
@@ -165,14 +193,17 @@ fn measure_run(task: &Task<'_>, seed: u64, meter: &mut dyn Meter) -> Outcome<Vec
     let mut steps = 0;
     while scheduler.runner().choices.len() >= steps as usize && meter.may_linger() {
         if let ControlFlow::Break(grown) =
-            trend.add_measurement(part_sizes(task, &scheduler.runner().walk), steps)
+            trend.add_measurement(part_sizes(task, scheduler.runner()), steps)
         {
             return Ok(grown);
         }
         steps += CHECK_STEPS;
-        scheduler.run(steps).expect("there are no monitors, and steps may fault");
+        if let Err(alarm) = scheduler.run(steps) {
+            assert_eq!(alarm, Alarm::Cut, "there are no monitors, and steps may fault");
+            break;
+        }
     }
-    // Nothing grows for ever in a run that ends.
+    // Nothing grows for ever in a run that ends or is cut.
     Ok(Vec::new())
 }
 
@@ -230,8 +261,9 @@ impl Trend {
     }
 }
 
-/// Measures each part of the current state of `run`.
-fn part_sizes(task: &Task<'_>, run: &Walk<'_, DifferentialProcess, Tag>) -> Sizes {
+/// Measures each part of the current state of `runner`.
+fn part_sizes(task: &Task<'_>, runner: &Runner<'_>) -> Sizes {
+    let run = &runner.walk;
     let mut sizes = Sizes::new();
     let mut add = |part, size: Size| {
         let known = sizes.entry(part).or_default();
@@ -259,15 +291,20 @@ fn part_sizes(task: &Task<'_>, run: &Walk<'_, DifferentialProcess, Tag>) -> Size
         add(Part::Pile(header.clone(), to), Size { number: count.into(), ..Size::default() });
         add(Part::Body(header.clone()), Size::of_value(&schema.body(message)));
     }
+    for (_, message) in runner.monitors.undelivered() {
+        sizes.entry(Part::Undelivered(schema.header(message).clone())).or_default().number += 1;
+    }
     sizes
 }
 
-/// Returns a sentence that says how `part` grows and how the user can bound it.
+/// Returns a sentence that says how `part` grows and how the user can bound it. `bags` are the
+/// headers of all bags of undelivered messages that grow.
 fn describe_growth(
     task: &Task<'_>,
     part: &Part,
     Grown { size, steps, is_longer }: &Grown,
-) -> String {
+    bags: &[Header],
+) -> Outcome<String> {
     let run = format!("in a random run of {steps} steps");
     let reached = if *is_longer {
         format!("(to {} values {run})", size.parts)
@@ -275,7 +312,20 @@ fn describe_growth(
         format!("(to {} {run})", size.number)
     };
     let deployment = &task.deployment;
-    match part {
+    Ok(match part {
+        Part::Undelivered(header) => format!(
+            "the bag `{}` keeps growing (to {} messages {run}), and `--copies` does not \
+             limit it: {}",
+            bag_name(task, header),
+            size.number,
+            advise_bound_on_bags(task, bags)?
+        ),
+        // The two tables cannot be used for messages whose bag is read.
+        Part::Body(header) if task.tracked_headers.contains(header) => format!(
+            "the contents of `{header}` messages keep growing {reached}: limit those in `{}` with \
+             a `bound` in `[verify]`",
+            bag_name(task, header)
+        ),
         Part::Pile(header, to) => format!(
             "copies of the same `{header}` message to `{to}` pile up ({} {run}): limit them with \
              `--copies 1`",
@@ -312,5 +362,44 @@ fn describe_growth(
             };
             format!("`{name}` at `{node}`{place} keeps growing {reached}: {bound}")
         }
+    })
+}
+
+/// Returns the advice to limit the bags of undelivered messages with the headers `bags`. It has the
+/// text of a condition that does so.
+fn advise_bound_on_bags(task: &Task<'_>, bags: &[Header]) -> Outcome<String> {
+    let mut binders = Vec::new();
+    let mut limits = Vec::new();
+    for header in bags {
+        let name = message_name(task, header);
+        // The bound has to admit the first messages, and should admit one broadcast.
+        let first = task.traffic_with_headers([header.clone()].into())?.messages.len();
+        let limit = first + task.deployment.config.internal().count();
+        binders.push(format!("all {name}_bag in {}", bag_name(task, header)));
+        limits.push(format!("bag-size {name}_bag <= {limit}"));
     }
+    let head = binders.join(" and ");
+    let body = limits.join(" & ");
+    Ok(match &task.bound {
+        Some(bound) => format!(
+            "add `{head}` to the head of the bound `{}`, and `{body}` to its body",
+            bound.name()
+        ),
+        None => format!(
+            "declare `condition few_undelivered on {head} == {body} ;;`, and write \
+             `bound = \"few_undelivered\"` in `[verify]`"
+        ),
+    })
+}
+
+/// Returns the evml text for the undelivered messages with `header`, as in `note'undelivered`.
+fn bag_name(task: &Task<'_>, header: &Header) -> String {
+    format!("{}'undelivered", message_name(task, header))
+}
+
+/// Returns the name by which the specification refers to the message with `header`.
+fn message_name(task: &Task<'_>, header: &Header) -> String {
+    let index = task.reference.headers().iter().position(|known| known == header);
+    let id = MessageId(index.expect("a tracked message is declared") as u32);
+    task.reference.hir().message_name(id)
 }

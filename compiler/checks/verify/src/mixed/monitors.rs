@@ -297,6 +297,11 @@ impl Monitors {
         }
     }
 
+    /// Replaces the tracker of the undelivered messages.
+    pub(super) fn with_undelivered(self, undelivered: Undelivered) -> Self {
+        Self { undelivered, ..self }
+    }
+
     /// Returns the global invariants and the `on all` convergence claims, each with the message
     /// index of its first observation.
     pub(super) fn observed_invariants(&self) -> ObservedInvariants {

@@ -1,8 +1,11 @@
 //! The bound of a verification: the condition that `bound` in `[verify]` names.
 //!
-//! A state is inside the bound if the condition holds there, evaluated like an invariant. Each
-//! process keeps the values that the condition reads, and sends no observations for them, so the
-//! observers of claims do not notice a bound.
+//! A state is inside the bound if the body of the condition holds there like that of an invariant:
+//! for every choice of values. If one choice were enough, as it is for a goal, a small value of a
+//! class would let its other values grow.
+//!
+//! Each process keeps the values that the condition reads, and sends no observations for them, so
+//! the observers of claims do not notice a bound.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
@@ -69,6 +72,11 @@ impl StateBound {
                 cut_states: CutStates::default(),
             })
         }))
+    }
+
+    /// Returns the name of the condition.
+    pub(crate) fn name(&self) -> &str {
+        &self.name
     }
 
     /// Returns the classes that the condition reads.

@@ -14,7 +14,7 @@ use evc_reference::{Claim, Reference};
 use evc_runtime::remote::Remote;
 use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
-use evc_runtime::{Loc, Schema};
+use evc_runtime::{Header, Loc, Schema};
 use evc_search::{
     Blind, Choice, Keeping, Lies, Limit, LivenessCheck, Network, Observer, Progress, System,
 };
@@ -79,6 +79,8 @@ pub(crate) struct Task<'a> {
     pub(crate) unhandled: Unhandled,
     /// The condition beyond which searches and runs do not go.
     pub(crate) bound: Option<StateBound>,
+    /// The headers of the messages whose undelivered copies are part of the states of some round.
+    pub(crate) tracked_headers: BTreeSet<Header>,
     pub(crate) upgrade: Option<&'a Arc<Upgrade>>,
     /// The number of parameters in the specification. Later parameters belong to instances of
     /// claims.
@@ -148,6 +150,7 @@ impl<'a> Task<'a> {
             generated: engines.generated,
             unhandled: engines.unhandled,
             bound: None,
+            tracked_headers: BTreeSet::new(),
             upgrade: upgrade.as_ref(),
         })
     }
@@ -161,6 +164,7 @@ impl<'a> Task<'a> {
             deployment,
             bounds: self.bounds.clone(),
             bound: self.bound.clone(),
+            tracked_headers: self.tracked_headers.clone(),
             // The cache cannot be reused, because the parameters of the new deployment have other
             // values.
             program_cache: None,

@@ -46,12 +46,27 @@ impl Task<'_> {
         self.bound.iter().flat_map(|bound| bound.undelivered_headers()).cloned().collect()
     }
 
+    /// Returns the headers of the undelivered messages that the searches for `claims` track.
+    pub(crate) fn headers_tracked_for(&self, claims: &[Claim]) -> BTreeSet<Header> {
+        let is_searched = |claim: &&Claim| {
+            !self.uses_forgetting() && self.obstacle_to_undelivered(**claim).is_none()
+        };
+        let searched = claims.iter().filter(is_searched);
+        let read = searched.flat_map(|claim| self.reference.undelivered_headers(*claim));
+        read.chain(self.headers_of_bound()).collect()
+    }
+
     /// Returns a tracker of the undelivered messages that the bound reads, set to the start of a
     /// run.
     pub(crate) fn traffic_for_bound(&self) -> Outcome<Undelivered> {
+        self.traffic_with_headers(self.headers_of_bound())
+    }
+
+    /// Returns a tracker of the undelivered messages with `headers`, set to the start of a run.
+    pub(crate) fn traffic_with_headers(&self, headers: BTreeSet<Header>) -> Outcome<Undelivered> {
         let schema = self.plain.schema();
         let first = self.deployment.messages(&schema)?;
-        let mut traffic = Undelivered::new(self.headers_of_bound(), schema, first);
+        let mut traffic = Undelivered::new(headers, schema, first);
         traffic.begin_run(&self.deployment.config.internal().collect::<Vec<Loc>>());
         Ok(traffic)
     }
