@@ -50,6 +50,12 @@ impl Word {
         })
     }
 
+    /// Returns whether this built-in reads ghost state, or the state of a node.
+    pub(crate) fn reads_state(self) -> bool {
+        use Word::{Ghost, ValueAt, WasObserved, WasSent, WasSigned};
+        matches!(self, Ghost | WasSigned | WasSent | WasObserved | ValueAt)
+    }
+
     /// Returns whether `evc-prove` also supports this built-in.
     pub(crate) fn is_shared(self) -> bool {
         matches!(self, Self::WasSent | Self::WasObserved | Self::ValueAt | Self::Ensures)
@@ -104,7 +110,7 @@ impl<'h> Words<'h> {
 
     /// Returns whether `expr`, or a definition that it uses, contains a proof built-in that
     /// satisfies `is_it`.
-    pub(crate) fn any_occurs_in(&self, expr: &'h Expr, is_it: &dyn Fn(Word) -> bool) -> bool {
+    pub(crate) fn any_occurs_in(&self, expr: &Expr, is_it: &dyn Fn(Word) -> bool) -> bool {
         let mut found = false;
         each_reached(self.hir, expr, &mut |part| {
             found |= self.word_named_by(part).is_some_and(is_it)

@@ -122,6 +122,8 @@ pub(crate) struct Translation {
     /// Whether the subformula being translated is inside an existential quantifier or an
     /// assumption.
     is_nested: bool,
+    /// Whether the subformula being translated is in the negated body of a stable predicate.
+    is_in_negated_predicate: bool,
     parts: u32,
 }
 
@@ -150,6 +152,7 @@ impl Translation {
             universals: Vec::new(),
             caused_events: Vec::new(),
             is_nested: false,
+            is_in_negated_predicate: false,
             parts: 0,
         }
     }
@@ -424,6 +427,7 @@ impl Translation {
         scope: &Scope,
     ) -> Translated {
         let is_universal = truth == (quantifier == Quantifier::Forall);
+        let outer = scope;
         let mut scope = scope.clone();
         let mut made = Vec::new();
         let mut guards = Vec::new();
@@ -461,6 +465,9 @@ impl Translation {
             };
             self.hir.locals[variable.0 as usize].name = name;
             scope.insert(*id, Expr { kind: ExprKind::Local(variable, Vec::new()), ty, span });
+        }
+        if !is_universal {
+            self.check_integer_witnesses(quantifier, variables, body, outer)?;
         }
         let is_nested = self.is_nested;
         self.is_nested |= !is_universal;

@@ -1,6 +1,6 @@
-//! The common base of both provers: the SMT solver process, and the task and the verdicts of a
-//! proof. It contains no terms and no theory, so that a bug in those parts of one prover does not
-//! also affect the other. Only [`Solver`] does I/O.
+//! The common base of both provers: the SMT solver process, the task and the verdicts of a proof,
+//! and the check of [`Witnesses`]. It contains no terms and no theory, so that a bug in those parts
+//! of one prover does not also affect the other. Only [`Solver`] does I/O.
 
 mod assumption;
 mod control;
@@ -10,6 +10,7 @@ mod process;
 mod reply;
 mod task;
 mod verdict;
+mod witness;
 
 pub use assumption::{Assumption, FAIR_DELIVERY, NO_FAULTS};
 pub use control::{Control, OTHER_LEMMAS, Progress};
@@ -19,3 +20,4 @@ pub use process::{Cache, Program, Solver};
 pub use reply::{Reply, SExpr, Satisfiability};
 pub use task::Task;
 pub use verdict::{Findings, Judgement, ProveError, REFINES, Refusal, Verdict};
+pub use witness::{Call, Witnesses};

@@ -5,7 +5,7 @@ use std::slice::from_ref;
 
 use evc_hir::ty::TyId;
 use evc_hir::{DefId, DefKind, Direction, Expr, FunctionName, Property, PropertyKind, StateKind};
-use evc_solver::Refusal;
+use evc_solver::{Call, Refusal, Witnesses};
 
 use super::{Evaluated, Evaluator, Stop};
 use crate::clients::received_messages;
@@ -15,6 +15,7 @@ use crate::sort::Sort;
 use crate::term::{Op, Term};
 use crate::theory::{Origin, Part};
 use crate::value::{Env, Value};
+use crate::words::Word;
 
 impl<'h> Evaluator<'h> {
     /// Translates the lemmas, and adds them to the theory with the state machines and ghost
@@ -46,6 +47,7 @@ impl<'h> Evaluator<'h> {
                 }
                 Form::Contract(_) | Form::Loop(_) | Form::Hook => Vec::new(),
             };
+            self.check_witnesses_of_lemma(&lemma.form)?;
             self.theory.parts.push(parts);
         }
         for lemma in &outline.lemmas {
@@ -82,6 +84,45 @@ impl<'h> Evaluator<'h> {
             }
         }
         Ok(())
+    }
+
+    /// Checks that the integers in the witnesses of a lemma of this `form` have 64 bits.
+    fn check_witnesses_of_lemma(&self, form: &Form<'h>) -> Evaluated<'h, ()> {
+        match form {
+            Form::Invariant(Statement::Property(property)) => {
+                self.check_witnesses(&property.body, true, true)
+            }
+            Form::Invariant(Statement::Proposition(body)) | Form::Theorem(body) => {
+                self.check_witnesses(body, true, true)
+            }
+            Form::Contract(contract) | Form::Loop(contract) => {
+                if let Some(requires) = contract.requires {
+                    self.check_witnesses(requires, false, true)?;
+                }
+                self.check_witnesses(contract.ensures, true, true)
+            }
+            Form::Definition(_) | Form::Hook => Ok(()),
+        }
+    }
+
+    /// Checks that the integers have 64 bits in each witness which shows that `proposition` has the
+    /// value `truth`.
+    fn check_witnesses(
+        &self,
+        proposition: &Expr,
+        truth: bool,
+        is_lemma: bool,
+    ) -> Evaluated<'h, ()> {
+        let words = &self.outline.words;
+        let classify = |call: &Expr| match words.word_named_by(call.head_and_args().0) {
+            Some(Word::WasSent | Word::WasObserved | Word::WasSigned) => Call::History,
+            Some(Word::Have | Word::Induction | Word::Follows) => Call::Hint,
+            Some(Word::Using) => Call::Plain,
+            _ if words.any_occurs_in(call, &Word::reads_state) => Call::Ghost,
+            _ => Call::Plain,
+        };
+        let mut witnesses = Witnesses::new(self.hir, is_lemma, &classify);
+        witnesses.check_proposition(proposition, truth).map_err(Stop::Refused)
     }
 
     /// Translates `property`, an `invariant` declaration about one node, into its conjuncts.
@@ -299,6 +340,7 @@ impl<'h> Evaluator<'h> {
                      `lies`",
                 );
             }
+            this.check_witnesses(proposition, false, false)?;
             Ok(without_hints(&fact))
         });
         self.theory.assumptions.push(fact.map_err(Stop::into_refusal)?);
@@ -310,9 +352,12 @@ impl<'h> Evaluator<'h> {
         let proposition = match claim {
             Statement::Proposition(proposition) => proposition,
             Statement::Property(property) => {
-                return self
-                    .in_stating_mode(|this| this.translate_property(property))
-                    .map_err(Stop::into_refusal);
+                let parts = self.in_stating_mode(|this| {
+                    let parts = this.translate_property(property)?;
+                    this.check_witnesses(&property.body, true, false)?;
+                    Ok(parts)
+                });
+                return parts.map_err(Stop::into_refusal);
             }
         };
         self.span = proposition.span;
@@ -335,6 +380,7 @@ impl<'h> Evaluator<'h> {
                     );
                 }
             }
+            this.check_witnesses(proposition, true, false)?;
             this.split_into_conjuncts(&formula)
         });
         parts.map_err(Stop::into_refusal)

@@ -247,10 +247,12 @@ fn a_hint_is_no_premise() {
 fn an_induction_descends_through_natural_numbers() {
     let right = functions(
         "parameter f : Int -> Int",
-        "let rises = forall n : Int. using (`step`, n) /\\ n > 0 => f n > f (n - 1) ;;
+        "let rises = forall n : Int.
+           using (`step`, n) /\\ ~9 < n /\\ n < 99 /\\ n > 0 => f n > f (n - 1) ;;
          assume rises
          let above = follows []
-           (forall n : Int. induction [n] (f n < f 0 + n => have (using (`step`, n)) (n < 0))) ;;
+           (forall n : Int.
+              induction [n] (n < 99 /\\ f n < f 0 + n => have (using (`step`, n)) (n < 0))) ;;
          guarantee above",
     );
     right.gives("proved");

@@ -87,8 +87,11 @@ impl Translation {
         let was_nested = std::mem::replace(&mut self.is_nested, true);
         let parts = std::mem::take(&mut self.parts);
         // Lemmas use the atom with both truth values, so the negated body must be translatable too.
+        let was_negated = std::mem::replace(&mut self.is_in_negated_predicate, true);
         self.translate_proposition(body, false, &scope)?;
+        self.is_in_negated_predicate = false;
         let body = self.translate_proposition(body, true, &scope)?;
+        self.is_in_negated_predicate = was_negated;
         self.is_nested = was_nested;
         self.parts = parts;
         let name = self.hir[id].name.to_string();

@@ -10,13 +10,39 @@ use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{
     Connective, Expr, ExprKind, LibraryType, LocalId, Quantifier, TypeDefId, TypeDefKind,
 };
+use evc_solver::{Call, Witnesses};
 
-use super::Translation;
+use super::{Translated, Translation};
 
 /// The maximum number of nested definitions that the check unfolds.
 const DEPTH_MAX: usize = 8;
 
 impl Translation {
+    /// Checks that the integers in the witnesses for `variables` have 64 bits. `body` is the body
+    /// of their quantifier, in `scope`.
+    pub(super) fn check_integer_witnesses(
+        &self,
+        quantifier: Quantifier,
+        variables: &[LocalId],
+        body: &Expr,
+        scope: &Scope,
+    ) -> Translated<()> {
+        // A stable predicate about the state of the proof is a part of that state, so its `forall`
+        // covers all integers of the solver, in a premise as in a conclusion.
+        if self.is_in_negated_predicate && !self.is_free_of_intrinsics(body) {
+            return Ok(());
+        }
+        let classify = |call: &Expr| match call.head_and_args().0.kind {
+            ExprKind::Param(id) if self.is_history_relation(id) => Call::History,
+            _ if self.is_free_of_intrinsics(call) => Call::Plain,
+            _ => Call::Ghost,
+        };
+        let mut outer = scope.clone();
+        outer.retain(|id, _| !variables.contains(id));
+        let witnesses = Witnesses::new(&self.hir, self.is_lemma, &classify);
+        witnesses.check_variables(quantifier, variables, &apply_scope(body, &outer))
+    }
+
     /// Returns whether every witness that the solver can choose for the variable `id` is a real
     /// value of its type. `body` is the body of the variable's quantifier.
     pub(super) fn has_only_valid_witnesses(
@@ -32,7 +58,7 @@ impl Translation {
     }
 
     /// Returns whether, in every configuration, each element of the sort of `ty` is a real value of
-    /// `ty`.
+    /// `ty`, apart from the size of its integers.
     fn is_always_junk_free(&self, ty: TyId) -> bool {
         use Con::{Bool, Int, Loc, Product, Record, Sum, Unit};
         let is_other = |view: View<'_>| {

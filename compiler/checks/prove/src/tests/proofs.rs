@@ -459,11 +459,11 @@ fn a_contradiction_that_a_proof_finds_is_reported() {
     let claim = "let small = forall e : Event. forall n : Int. tell'base observes n @ e => n < 9 ;;
                  guarantee small";
     for absurdity in [
-        "forall n : Int. n >= 0",
-        "forall n : Int. forall m : Int. n + m <> limit",
+        r"forall n : Int. ~9 < n /\ n < 9 => n >= 0",
+        r"forall n m : Int. 0 <= n /\ n < 9 /\ m = limit => n + m <> limit",
         "forall l : Loc. rank l < rank l + limit - limit",
         "assert (bag-size {l | l in nodes, rank l > 0} > bag-size nodes)",
-        r"forall e : Event. forall n : Int. add'base observes n @ e /\ n > 0",
+        r"forall e : Event. forall n : Int. 0 < n /\ n < 9 => add'base observes n @ e",
         "forall e : Event. forall n : Int. add'base observes n @ e => n * 2 = 1",
     ] {
         let assumption =
