@@ -68,6 +68,8 @@ pub enum FaultKind {
     NoValue(String),
     /// A recursion that is too deep, or has too many tail calls in a row.
     TooDeep,
+    /// A range of more than [`RANGE_MAX`](crate::list::RANGE_MAX) integers.
+    RangeTooLong,
     /// A parameter's function returned a value that is not of its declared type.
     IllTyped,
 }
@@ -85,6 +87,7 @@ impl fmt::Display for FaultKind {
             Self::Hole => f.write_str("a hole has no value"),
             Self::NoValue(name) => write!(f, "the constant `{name}` has no value"),
             Self::TooDeep => f.write_str("the recursion is too deep"),
+            Self::RangeTooLong => f.write_str("the range of `from-upto` is too long"),
             Self::IllTyped => f.write_str("a parameter's value is not of its declared type"),
         }
     }

@@ -101,4 +101,4 @@ pub use value::map::{self, Map, Set};
 /// line from that copy to learn which items the copy has, so keep the line in this file and in this
 /// form.
 #[doc(hidden)]
-pub const REVISION: u32 = 3;
+pub const REVISION: u32 = 4;

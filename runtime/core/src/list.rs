@@ -1,8 +1,8 @@
 //! The library's list functions that have no equivalent in Rust, for generated code.
 
-use std::ops::Deref;
+use std::ops::{Deref, Range};
 
-use crate::fault::{Fault, Site};
+use crate::fault::{Fault, FaultKind, Site};
 use crate::function::Function;
 use crate::sum::Sum;
 
@@ -11,6 +11,22 @@ mod old_ends;
 mod tests;
 
 pub use old_ends::OldEnds;
+
+/// The maximum number of integers in a range. Without a limit, one number in a message could take
+/// all memory or all time of a process.
+pub const RANGE_MAX: i64 = 10_000_000;
+
+/// Returns the integers from `from`, inclusive, to `to`, exclusive, which is `from-upto` in evml.
+///
+/// # Errors
+/// [`FaultKind::RangeTooLong`] at `site`, if they are more than [`RANGE_MAX`].
+#[inline(always)]
+pub fn range(from: i64, to: i64, site: Site) -> Result<Range<i64>, Fault> {
+    if to.saturating_sub(from) > RANGE_MAX {
+        return Err(Fault::new(FaultKind::RangeTooLong, site));
+    }
+    Ok(from..to)
+}
 
 /// Returns `tail` with `head` prepended, which is `head . tail` in evml.
 pub fn cons<T>(head: T, mut tail: Vec<T>) -> Vec<T> {

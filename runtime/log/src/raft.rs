@@ -2707,7 +2707,7 @@ impl<Cmd: Datum, ValueType: Datum> Spec<Cmd, ValueType> {
 
 /// The indices after `a`, up to and including `b`. (`raft-server.evml:230`)
 fn between(a: i64, b: i64) -> Result<std::ops::Range<i64>, Fault> {
-    Ok(num::add(a, 1, site(230, 29))?..num::add(b, 1, site(230, 37))?)
+    list::range(num::add(a, 1, site(230, 29))?, num::add(b, 1, site(230, 37))?, site(230, 19))
 }
 
 /// The function `last_sent`. (`raft-server.evml:394`)

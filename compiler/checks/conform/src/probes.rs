@@ -14,6 +14,7 @@ use evc_ir::{
     self as ir, Action, Binary, Direction, Expr, ExprKind, Header, Local, LocalId, MessageId, Pat,
     Primitive, Stmt, StmtKind, System, Trigger, Ty, Unary, visit,
 };
+use evc_runtime::list::RANGE_MAX;
 use evc_runtime::{Effects, Fault, Process, Value};
 
 /// Maps the index of each action to the message index of its probe. The probe for `None` only
@@ -145,31 +146,56 @@ fn loop_as_range_test(stmt: &Stmt, locals: &mut Vec<Local>, body: LocalId) -> Op
     let span = stmt.span;
     let statement = |kind| Stmt { kind, span };
     let read = |id: LocalId, ty| Expr::new(ExprKind::Local(id), ty, span);
-    let (pattern, number) = match (&patterns[..], pat) {
+    let component = match (&patterns[..], pat) {
         _ if !is_safe => return None,
-        ([], _) => {
-            let evaluated = |bound: &Expr| statement(StmtKind::Let(Pat::Wild, bound.clone()));
-            return Some(bounds.iter().map(evaluated).collect());
-        }
-        ([Some(pattern)], Pat::Local(number)) => (pattern.clone(), *number),
+        ([], _) => None,
+        ([Some(pattern)], Pat::Local(number)) => Some((pattern.clone(), *number)),
         _ => return None,
     };
     let [from, to] = [(); 2].map(|()| add_local(locals, Ty::Int));
+    let [lower, upper] = &bounds[..] else { unreachable!("a range has two bounds") };
+    let mut stmts = vec![
+        statement(StmtKind::Let(Pat::Local(from), lower.clone())),
+        statement(StmtKind::Let(Pat::Local(to), upper.clone())),
+        fault_if_too_long(source, from, to),
+    ];
+    let Some((pattern, number)) = component else { return Some(stmts) };
     let compared = |op, a, b| {
         let [a, b] = [a, b].map(|id| read(id, Ty::Int).into());
         Expr::new(ExprKind::Binary(op, a, b), Ty::Bool, span).into()
     };
     let is_within =
         ExprKind::And(compared(Binary::AtMost, from, number), compared(Binary::Less, number, to));
-    let [lower, upper] = &bounds[..] else { unreachable!("a range has two bounds") };
     let ty = locals.get(body.index()).expect("the body is a local").ty.clone();
     let kinds = [
-        StmtKind::Let(Pat::Local(from), lower.clone()),
-        StmtKind::Let(Pat::Local(to), upper.clone()),
         StmtKind::Let(pattern, read(body, ty)),
         StmtKind::If(Expr::new(is_within, Ty::Bool, span), block.clone(), Vec::new()),
     ];
-    Some(kinds.map(statement).into())
+    stmts.extend(kinds.map(statement));
+    Some(stmts)
+}
+
+/// Returns a statement that fails if `range` does, but builds no list. The locals `from` and `to`
+/// hold the ends of the range.
+fn fault_if_too_long(range: &Expr, from: LocalId, to: LocalId) -> Stmt {
+    let span = range.span;
+    let int = |kind| Expr::new(kind, Ty::Int, span);
+    let [from, to] = [from, to].map(|id| int(ExprKind::Local(id)));
+    let less = |a: Expr, b: Expr| {
+        Expr::new(ExprKind::Binary(Binary::Less, a.into(), b.into()), Ty::Bool, span).into()
+    };
+    let limit = int(ExprKind::Int(RANGE_MAX));
+    let end_max = int(ExprKind::Binary(Binary::Add, from.clone().into(), limit.into()));
+    // The first test keeps the sum in the second one from overflowing.
+    let is_too_long = ExprKind::And(
+        less(from.clone(), int(ExprKind::Int(i64::MAX - RANGE_MAX))),
+        less(end_max, to.clone()),
+    );
+    let call = ExprKind::Primitive(Primitive::FromUpto, vec![from, to]);
+    let fails =
+        Stmt { kind: StmtKind::Let(Pat::Wild, Expr::new(call, range.ty.clone(), span)), span };
+    let kind = StmtKind::If(Expr::new(is_too_long, Ty::Bool, span), vec![fails], Vec::new());
+    Stmt { kind, span }
 }
 
 /// Returns a pattern that binds the loop variable at the position where it occurs in `body`. For

@@ -18,7 +18,7 @@ const SCHEMA: &str = "runtime/core/src/schema.rs";
 const BEFORE_REVISION: &str = "\npub const REVISION: u32 = ";
 
 // A new revision needs a case in `adapt_to_project_runtime` for the runtimes before it.
-const _: () = assert!(evc_runtime::REVISION == 3);
+const _: () = assert!(evc_runtime::REVISION == 4);
 
 /// If the file `out` belongs to a project, restricts the generated `rust` to what that project's
 /// copy of the runtime supports.
@@ -33,7 +33,11 @@ pub fn adapt_to_project_runtime<'a>(
     // A directory with that name may instead contain a crate of the user.
     let runtime = read_project_file(out, RUNTIME)?.filter(|text| text.contains("evml"));
     let Some(runtime) = runtime else { return Ok(rust) };
-    match parse_revision(&runtime) {
+    let revision = parse_revision(&runtime);
+    if revision < Some(4) && rust.module().contains("list::range(") {
+        return refuse_for_runtime("`from-upto`", out);
+    }
+    match revision {
         None => adapt_to_unnumbered_runtime(
             rust.without_revision_3().without_shorthands(),
             system,
@@ -85,6 +89,11 @@ fn adapt_to_unnumbered_runtime<'a>(
         None if has_deadlines && !schema_has("fn is_deadline(") => "`within`".to_owned(),
         None => return Ok(rust),
     };
+    refuse_for_runtime(&missing, out)
+}
+
+/// Fails because the runtime of the project with the module `out` lacks the feature `missing`.
+fn refuse_for_runtime<T>(missing: &str, out: &Path) -> Outcome<T> {
     let problem = format!(
         "the specification needs {missing}, which the runtime in this project does not have: an \
          older evc created it; `{}` stays as it is",

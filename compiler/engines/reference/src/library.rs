@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use evc_base::Span;
-use evc_runtime::{Digest, Fault, FaultKind, Value};
+use evc_runtime::{Digest, Fault, FaultKind, Site, Value};
 
 use crate::equality::structure;
 use crate::meaning::{List, Meaning, Operator, Primitive};
@@ -69,7 +69,11 @@ impl Reference {
             (
                 Primitive::FromUpto,
                 [Meaning::Atom(Value::Int(from)), Meaning::Atom(Value::Int(to))],
-            ) => Ok(Meaning::list((*from..*to).map(Meaning::int).collect())),
+            ) => {
+                let range = evc_runtime::list::range(*from, *to, Site::UNKNOWN)
+                    .map_err(|fault| self.fault_at(fault.kind.clone(), span))?;
+                Ok(Meaning::list(range.map(Meaning::int).collect()))
+            }
             (Primitive::MkDeq | Primitive::MapImplementation, [given])
             | (Primitive::SetImplementation, [given]) => Ok(given.clone()),
             (Primitive::BagElements, [Meaning::Bag(bag)]) => Ok(Meaning::list(bag.to_vec())),

@@ -100,7 +100,7 @@ pub enum Binary {
     Append,
 }
 
-/// Library functions that the engines implement. All are total.
+/// Library functions that the engines implement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Primitive {
     /// The number of elements of a list.
@@ -114,6 +114,7 @@ pub enum Primitive {
     /// A list without its first elements: `drop(2, [7; 8; 9])` is `[9]`.
     Drop,
     /// The list of the integers from the first argument, inclusive, to the second, exclusive.
+    /// A range that is too long is a run-time error.
     FromUpto,
     /// Tests two values of any type for structural equality. Bags are compared as multisets.
     Identical,

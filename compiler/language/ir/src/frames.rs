@@ -8,6 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::expr::{Expr, ExprKind, Primitive, Unary};
+use crate::ranges::are_close_literals;
 use crate::system::{
     GroupId, Machine, MachineId, MessageId, Stmt, StmtKind, System, Trigger, TypeKind, VarId,
 };
@@ -121,6 +122,7 @@ impl Expr {
             | ExprKind::Fault(_)
             | ExprKind::Primitive(Primitive::SameLists | Primitive::SameBags, _) => true,
             ExprKind::Binary(op, ..) if op.may_fault() => true,
+            ExprKind::Primitive(Primitive::FromUpto, ends) => !are_close_literals(ends),
             literal!()
             | ExprKind::SelfLoc
             | ExprKind::First

@@ -22,8 +22,8 @@ use crate::visit;
 /// unless its type has only one value.
 const ELEMENTS_MAX: u64 = 1 << 48;
 
-/// The maximum number of iterations of a loop for which the analysis bounds the state.
-const TURNS_MAX: u64 = 2 * ELEMENTS_MAX;
+/// The length up to which a range of integers needs no check. It is far below the runtime's limit.
+pub const SHORT_RANGE_MAX: i64 = 1 << 16;
 
 /// The maximum amount that a loop may add to its state for each element.
 const STEP_MAX: u64 = 1 << 10;
@@ -77,7 +77,8 @@ impl Size {
 /// The calculations of a system that always fit in an integer.
 #[derive(Debug, Default)]
 pub struct Ranges {
-    /// For each calculation, by its address, whether it always fits.
+    /// For each calculation, by its address, whether it always fits. For each range of integers,
+    /// whether it is always short.
     fits: BTreeMap<usize, bool>,
     /// The bound of each argument of each function. A function that is never called has no entries.
     args: BTreeMap<(FunctionId, usize), Size>,
@@ -121,6 +122,13 @@ impl Ranges {
     /// Returns whether `expr` is a calculation whose result always fits in 64 bits.
     pub fn always_fits(&self, expr: &Expr) -> bool {
         self.fits.get(&address(expr)) == Some(&true)
+    }
+
+    /// Returns whether `expr` is a `from-upto` that never has more than [`SHORT_RANGE_MAX`]
+    /// elements.
+    pub fn is_short_range(&self, expr: &Expr) -> bool {
+        let ExprKind::Primitive(Primitive::FromUpto, ends) = &expr.kind else { return false };
+        are_close_literals(ends) || self.always_fits(expr)
     }
 
     /// Returns whether `delay`, the delay of a send, is known never to be negative.
@@ -266,6 +274,15 @@ impl Ranges {
                     Size::Any
                 }
             }
+            ExprKind::Primitive(Primitive::FromUpto, ends) => {
+                let ends = ends
+                    .iter()
+                    .map(|end| self.infer_bound(end, locals).as_int().unwrap_or(u64::MAX));
+                let length = ends.fold(0, u64::saturating_add);
+                let is_short = length <= SHORT_RANGE_MAX.unsigned_abs();
+                self.record_calculation(expr, is_short.then_some(length));
+                Size::Any
+            }
             ExprKind::Invoke(id, args) => {
                 self.record_call_arguments(*id, args, locals);
                 Size::Any
@@ -323,7 +340,9 @@ impl Ranges {
     /// Returns the bound of the result of `fold`. If the state grows only a little for each
     /// element, it stays bounded.
     fn infer_fold_bound(&mut self, fold: &Fold, locals: &mut Locals) -> Size {
-        let is_short = self.has_bounded_length(&fold.list, locals);
+        self.infer_bound(&fold.list, locals);
+        // A range of integers may take no memory, but it has a lower limit of its own.
+        let is_short = is_bounded_by_memory(&fold.list.ty, &self.large);
         let start = self.infer_bound(&fold.start, locals);
         self.loops += 1;
         // The step and the result of a writing fold are pairs of the state and a list, so their
@@ -334,29 +353,6 @@ impl Ranges {
         self.infer_step_bound(fold, state.clone(), locals);
         self.loops -= 1;
         state
-    }
-
-    /// Returns whether `list` has at most `TURNS_MAX` elements, and records which calculations in
-    /// it cannot overflow.
-    fn has_bounded_length(&mut self, list: &Expr, locals: &mut Locals) -> bool {
-        match &list.kind {
-            ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => {
-                self.has_bounded_length(inner, locals)
-            }
-            // A range of integers takes no memory, so only its ends bound its length.
-            ExprKind::Primitive(Primitive::FromUpto, ends) => {
-                let ends = ends
-                    .iter()
-                    .map(|end| self.infer_bound(end, locals).as_int().unwrap_or(u64::MAX));
-                ends.fold(0, u64::saturating_add) <= TURNS_MAX
-            }
-            _ => {
-                self.infer_bound(list, locals);
-                let may_be_range = matches!(list.kind, ExprKind::Invoke(..))
-                    && list.ty.element_type() == Some(&Ty::Int);
-                is_bounded_by_memory(&list.ty, &self.large) && !may_be_range
-            }
-        }
     }
 
     /// Returns a bound that holds for the state of `fold` in every iteration. The bound of one
@@ -400,6 +396,16 @@ fn collect_nonnegative_params(condition: &Expr, all: &mut Vec<Expr>) {
         }
         _ => {}
     }
+}
+
+/// Returns whether the `ends` of a range are literals with at most [`SHORT_RANGE_MAX`] integers
+/// between them.
+pub(crate) fn are_close_literals(ends: &[Expr]) -> bool {
+    let [Expr { kind: ExprKind::Int(from), .. }, Expr { kind: ExprKind::Int(to), .. }] = ends
+    else {
+        return false;
+    };
+    to.saturating_sub(*from) <= SHORT_RANGE_MAX
 }
 
 fn address(expr: &Expr) -> usize {

@@ -87,6 +87,7 @@ impl Summaries {
             | ExprKind::Fault(_)
             | ExprKind::Lazy(_)
             | ExprKind::Primitive(Primitive::SameLists | Primitive::SameBags, _) => true,
+            ExprKind::Primitive(Primitive::FromUpto, _) => !self.ranges.is_short_range(expr),
             ExprKind::Binary(op, ..) => op.may_fault() && !self.ranges.always_fits(expr),
             ExprKind::Invoke(id, _) => self.get(*id).faults,
             _ => false,

@@ -1,6 +1,6 @@
 use super::{
-    Decider, OldEnds, append, backward, cons, count, drop, keep_first, nth, remove_first, restore,
-    same_bags, same_lists, take,
+    Decider, OldEnds, RANGE_MAX, append, backward, cons, count, drop, keep_first, nth, range,
+    remove_first, restore, same_bags, same_lists, take,
 };
 use crate::fault::{Fault, FaultKind, Site};
 use crate::function::Function;
@@ -12,6 +12,17 @@ fn elements_are_found_by_their_index() {
     let list = ['a', 'b'];
     assert_eq!([0, 1].map(|index| nth(index, &list)), [Sum::Inl('a'), Sum::Inl('b')]);
     assert_eq!([-1, 2, i64::MAX].map(|index| nth(index, &list)), [Sum::Inr(()); 3]);
+}
+
+#[test]
+fn a_range_faults_above_its_limit() {
+    for (from, to) in [(0, RANGE_MAX), (i64::MAX - 1, i64::MAX), (i64::MAX, i64::MIN)] {
+        assert_eq!(range(from, to, Site::UNKNOWN), Ok(from..to));
+    }
+    let too_long = Fault::new(FaultKind::RangeTooLong, Site::UNKNOWN);
+    for (from, to) in [(-1, RANGE_MAX), (0, i64::MAX), (i64::MIN, i64::MAX)] {
+        assert_eq!(range(from, to, Site::UNKNOWN), Err(too_long.clone()));
+    }
 }
 
 #[test]

@@ -225,6 +225,12 @@ impl Writer<'_> {
     /// An application of a function that [has a precondition](has_precondition).
     fn checked_application(&mut self, name: &str, result: &Ty, depth: u32) -> String {
         match (name, result) {
+            // A range between the short ones and those that fault would only take time.
+            ("from-upto", _) if self.risks(4) => {
+                let condition = self.atom();
+                let from = self.one_of(&["0", "(~1)", "(~9223372036854775807)"]);
+                format!("(from-upto (if {condition} then {from} else 10000000) 10000002)")
+            }
             ("from-upto", _) => {
                 let from = self.expr(&Ty::Int, depth);
                 format!("(from-upto (imax (~1) {from}) (imin 4 {}))", self.expr(&Ty::Int, depth))

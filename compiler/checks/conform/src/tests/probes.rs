@@ -58,6 +58,7 @@ fn on_ranges() {
         "(i + 1, 2) | i in from-upto 1 3",
         "(i, 6 / (i - 3)) | i in from-upto 0 5",
         "(1, 1) | i in from-upto 0 (9 / s)",
+        "(i, 1) | i in from-upto (20000000 * (s - 1)) 3",
     ];
     let action = |n: i64| {
         let body = Value::tuple([n / 7 - 1, n % 7 - 1].map(Value::Int));

@@ -78,6 +78,7 @@ fn a_ranking_assumes_no_faults_if_an_operation_may_fault() {
         ("n})", "n; answer'send slf (n + 1)})"),
         ("n})", "n; answer'send slf (1 / n)})"),
         ("n})", "n; answer''send n slf n})"),
+        ("n})", "n; answer'send slf (list-size (from-upto 0 n))})"),
         ("n})", "n; answer'send slf (letrec f k = if k = 0 then f k else k in f n)})"),
     ] {
         expect![[r#"

@@ -720,7 +720,7 @@ fn without_braces(tokens: TokenStream) -> TokenStream {
 }
 
 /// Returns `tokens` without their final `?`, or `None` if they do not end in one.
-fn strip_question_mark(tokens: &TokenStream) -> Option<TokenStream> {
+pub fn strip_question_mark(tokens: &TokenStream) -> Option<TokenStream> {
     let mut tokens: Vec<_> = tokens.clone().into_iter().collect();
     let asks = |token: &TokenTree| matches!(token, TokenTree::Punct(it) if it.as_char() == '?');
     tokens.pop_if(|last| asks(last))?;

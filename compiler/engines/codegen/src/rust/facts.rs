@@ -369,6 +369,12 @@ impl Facts {
         self.ranges.always_fits(expr)
     }
 
+    /// Returns whether `expr` is a `from-upto` that cannot be too long, although its ends may
+    /// still fail.
+    pub fn is_short_range(&self, expr: &Expr) -> bool {
+        self.ranges.is_short_range(expr)
+    }
+
     /// Whether a delay is known not to be negative.
     pub fn is_non_negative_delay(&self, delay: &Expr) -> bool {
         self.ranges.is_nonnegative_delay(delay)
@@ -389,6 +395,7 @@ impl Facts {
         match &expr.kind {
             ExprKind::Unary(Unary::Negate, _) | ExprKind::Call(..) | ExprKind::Fault(_) => true,
             ExprKind::Primitive(Primitive::SameLists | Primitive::SameBags, _) => true,
+            ExprKind::Primitive(Primitive::FromUpto, _) => !self.is_short_range(expr),
             ExprKind::Binary(op, ..) => op.may_fault() && !self.is_safe_arithmetic(expr),
             ExprKind::Invoke(id, _) => self.function(*id).faults || self.function(*id).counts,
             _ => false,

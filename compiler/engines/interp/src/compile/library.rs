@@ -8,6 +8,9 @@ use super::{Code, Compiler};
 use crate::execution::Frame;
 use crate::execution::open::{ordered_entries, request_open_part, unusable_value_error};
 
+// The passes take a short range for one that cannot fail.
+const _: () = assert!(evc_ir::ranges::SHORT_RANGE_MAX <= list::RANGE_MAX);
+
 /// A compiled call of `map-find`. Code that uses it need not build a sum for the result.
 pub(super) struct Lookup {
     key: Operand,
@@ -87,7 +90,9 @@ impl Compiler<'_> {
                 })
             }
             Primitive::FromUpto => Box::new(move |frame| match (a(frame)?, b(frame)?) {
-                (Value::Int(from), Value::Int(to)) => Ok(Value::list((from..to).map(Value::Int))),
+                (Value::Int(from), Value::Int(to)) => {
+                    Ok(Value::list(list::range(from, to, ill_typed.site)?.map(Value::Int)))
+                }
                 (from, to) => Err(unusable_arguments(&[from, to], &ill_typed)),
             }),
             Primitive::Identical => Box::new(move |frame| {

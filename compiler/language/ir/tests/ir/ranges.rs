@@ -117,6 +117,7 @@ fn a_loop_may_add_a_little_for_each_element() {
         r"let (n, _) = list_accum (\(n, m). \x. (m + 1, n + 1)) (0, 5) xs in n + 1",
         r"(reduce (\x. \n. 7) 0 xs) + 1",
         r"list_accum (\n. \x. n + 1) 0 (from-upto 0 (length xs)) + 1",
+        r"list_accum (\n. \x. n + 1) 0 (from-upto 0 a) + 1",
         r"let (n, _) = list_accum (\(n, m). \x. (n + 1, m + m)) (0, 1) xs in n + 1",
     ] {
         assert!(fits(text), "{text}");
@@ -132,7 +133,6 @@ fn a_loop_may_add_a_little_for_each_element() {
         // A bound rests on one that has failed.
         r"let (n, _) = list_accum (\(n, m). \x. (m, n + m)) (0, 1) xs in n + 1",
         r"let (n, _, _) = list_accum (\(n, m, k). \x. (m, k, x)) (0, 0, 0) xs in n + 1",
-        r"list_accum (\n. \x. n + 1) 0 (from-upto 0 a) + 1",
     ] {
         assert!(!fits(text), "{text}");
     }

@@ -249,9 +249,16 @@ impl Scope<'_> {
     }
 
     /// If `list` is a list of consecutive integers, generates it as a `Range`, such as `from..to`.
+    /// A range that may be too long becomes `list::range(from, to, site)?`.
     pub fn try_emit_range(&self, list: &Expr) -> Option<TokenStream> {
         match &list.kind {
             ExprKind::Primitive(Primitive::FromUpto, ends) if let [from, to] = &ends[..] => {
+                if !self.context.facts.is_short_range(list) {
+                    let from = self.emit_value(from);
+                    let to = self.emit_value(to);
+                    let site = self.context.emit_site(list.span);
+                    return Some(quote!(list::range(#from, #to, #site)?));
+                }
                 let from = self.emit_typed_operand(from, Level::Sum, true);
                 let to = self.emit_operand(to, Level::Sum);
                 Some(quote!(#from..#to))
@@ -284,10 +291,10 @@ impl Scope<'_> {
     /// Generates an iterator over the elements of a list or bag by value, such as `xs.into_iter()`.
     pub fn emit_owned_iterator(&self, list: &Expr) -> TokenStream {
         let list = list.without_conversions();
-        match (self.try_emit_range(list), &list.kind) {
-            (Some(call), ExprKind::Invoke(..)) => call,
-            (Some(range), _) => quote!((#range)),
-            (None, _) => self.try_emit_lazy_iterator(list).unwrap_or_else(|| {
+        match self.try_emit_range(list) {
+            Some(range) if self.context.facts.is_short_range(list) => quote!((#range)),
+            Some(call) => call,
+            None => self.try_emit_lazy_iterator(list).unwrap_or_else(|| {
                 let list = self.emit_typed_operand(list, Level::Postfix, true);
                 quote!(#list.into_iter())
             }),

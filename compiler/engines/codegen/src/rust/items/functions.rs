@@ -8,7 +8,7 @@ use proc_macro2::TokenStream;
 use quote::{format_ident, quote};
 
 use crate::rust::expressions::scope::Scope;
-use crate::rust::expressions::{Level, tight};
+use crate::rust::expressions::{Level, strip_question_mark, tight};
 use crate::rust::{Context, emit_declaration_doc, types};
 
 impl Context<'_> {
@@ -44,10 +44,13 @@ impl Context<'_> {
         let mut changed = BTreeSet::new();
         let (body, result) = match (known.loops, known.faults) {
             (_, faults) if function.is_range() => {
-                let range = scope.try_emit_range(body);
+                let range = scope.try_emit_range(body).expect("the body is a range");
                 let result = quote!(std::ops::Range<i64>);
                 if faults {
-                    (quote!(Ok(#range)), quote!(Result<#result, Fault>))
+                    // In `from..to?`, the final `?` belongs to the upper end.
+                    let call =
+                        strip_question_mark(&range).filter(|_| !self.facts.is_short_range(body));
+                    (call.unwrap_or_else(|| quote!(Ok(#range))), quote!(Result<#result, Fault>))
                 } else {
                     (quote!(#range), result)
                 }
