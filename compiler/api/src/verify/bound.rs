@@ -26,20 +26,26 @@ pub(super) fn check_bound_name(deployment: &Deployment) -> Result {
     Err(Diagnostics::new(&deployment.warnings().sources, vec![found]).into())
 }
 
+/// Returns the clause that says how the bound `name` has limited a search. `cut_states` is the
+/// number of states outside the bound, if the search has counted them.
+pub(super) fn describe_bound(name: &str, cut_states: Option<u64>) -> String {
+    match cut_states {
+        Some(0) => format!("; the search met no state outside the bound `{name}`"),
+        Some(count) => format!(
+            "; evc follows a run only until it leaves the bound `{name}`, which happens in {}",
+            count_with_noun(count, "state")
+        ),
+        None => format!("; only states within the bound `{name}` were checked"),
+    }
+}
+
 impl Case {
     /// Returns the clause that says how the bound has limited the search. It is empty if there is
     /// no bound.
     pub(super) fn clause_on_bound(&self) -> String {
         let bound = self.scope.deployment.configuration.suite.bound.as_ref();
         let Some(Word { text: name, .. }) = bound else { return String::new() };
-        match self.cut_states() {
-            Some(0) => format!("; the search met no state outside the bound `{name}`"),
-            Some(count) => format!(
-                "; evc follows a run only until it leaves the bound `{name}`, which happens in {}",
-                count_with_noun(count, "state")
-            ),
-            None => format!("; only states within the bound `{name}` were checked"),
-        }
+        describe_bound(name, self.cut_states())
     }
 
     /// Returns the number of states that the bound cut off, if a search counted them. Mixed runs

@@ -7,8 +7,10 @@ use evc_config::{Byzantine, Failures};
 use evc_ir::System;
 use evc_runtime::Loc;
 use evc_runtime::trace::Recovery;
-use evc_verify::{Scope, SearchedSteps, Setup, Unhandled};
+use evc_search::Delays;
+use evc_verify::{Scope, SearchedSteps};
 
+use super::bound::describe_bound;
 use super::covered::describe_limit;
 use super::settings::resolve_scope;
 use crate::error::Result;
@@ -22,10 +24,12 @@ pub(crate) struct NodeSteps {
     pub(crate) forgetful_nodes: BTreeSet<Loc>,
     /// The steps that are missing.
     pub(crate) left_out: LeftOut,
+    /// The clause that says how the bound has limited the search. It is empty without a bound.
+    pub(crate) clause_on_bound: String,
 }
 
-/// Collects the steps that `nodes` take, by searching all states without reductions and without
-/// Byzantine nodes. `system` is the lowered specification.
+/// Collects the steps that `nodes` take, by searching all states inside the bound, without
+/// reductions and without Byzantine nodes. `system` is the lowered specification.
 pub(crate) fn collect_node_steps(
     deployment: &evc_deployment::Deployment,
     system: &System,
@@ -40,21 +44,12 @@ pub(crate) fn collect_node_steps(
         byzantine: Some(Byzantine::Any(0)),
         ..evc_verify::Settings::default()
     };
-    let Scope { deployment, bounds, .. } = &resolve_scope(settings, deployment.clone(), host)?;
-    let setup = Setup {
-        deployment,
-        program: &deployment.program(system)?,
-        network: bounds.network,
-        unhandled: Unhandled::Dropped,
-        lies: None,
-        program_cache: None,
-        upgrade: None,
-    };
-    let supervisor = host.supervisor(bounds);
-    let steps = evc_verify::searched_steps(&setup, nodes, bounds, &*supervisor)?;
+    let scope = &resolve_scope(settings, deployment.clone(), host)?;
+    let supervisor = host.supervisor(&scope.bounds);
+    let steps = evc_verify::searched_steps(scope, system, nodes, &*supervisor)?;
     supervisor.pause();
 
-    let mut left_out = LeftOut::default();
+    let mut left_out = runs_skipped_by_configuration(scope);
     let some_steps = |reason| Omission::described(OmissionKind::Run, "some steps", reason);
     if let Some(limit) = steps.limit {
         left_out.add(some_steps(format!("without reductions, {}", describe_limit(limit))));
@@ -67,12 +62,38 @@ pub(crate) fn collect_node_steps(
     if has_liars {
         left_out.add(some_steps("evc collects the steps without Byzantine nodes".to_owned()));
     }
-    let environment = &deployment.environment;
+    let environment = &scope.deployment.environment;
     let is_forgetful = |node: &Loc| {
         environment.crashes.count > 0
             && environment.crashes.includes(*node)
             && environment.recovery(*node) == Recovery::Fresh
     };
     let forgetful_nodes = nodes.iter().copied().filter(is_forgetful).collect();
-    Ok(NodeSteps { steps, forgetful_nodes, left_out })
+    let bound = deployment.configuration.suite.bound.as_ref();
+    let clause_on_bound = bound.map(|bound| describe_bound(&bound.text, steps.cut_states));
+    let clause_on_bound = clause_on_bound.unwrap_or_default();
+    Ok(NodeSteps { steps, forgetful_nodes, left_out, clause_on_bound })
+}
+
+/// Lists the runs that `[verify]` excludes from `scope` on purpose. A limit such as the depth is
+/// not among them, because a search reports whether it has reached it.
+fn runs_skipped_by_configuration(Scope { deployment, bounds, .. }: &Scope) -> LeftOut {
+    let mut left_out = LeftOut::default();
+    let mut skip = |runs: &str, reason: &str| {
+        left_out.add(Omission::described(OmissionKind::Run, runs, reason).accepted());
+    };
+    if !deployment.configuration.only.is_empty() {
+        skip("the runs with other messages", "`[verify.only]` restricts what nodes send");
+    }
+    let copies = bounds.network.copies;
+    if copies < u32::MAX {
+        skip(
+            "the runs with more equal messages in flight",
+            &format!("`[verify]` has `copies = {copies}`"),
+        );
+    }
+    if bounds.network.delays == Delays::Timed {
+        skip("the runs in which a timer overtakes a message", "`[verify]` has timed delays");
+    }
+    left_out
 }

@@ -44,6 +44,7 @@ pub(crate) mod hypotheses;
 pub(crate) mod instances;
 pub(crate) mod large_search;
 mod lies;
+pub(crate) mod node_steps;
 mod vacuity;
 
 /// The number of states of a trial (a short first search) with Byzantine nodes. The trial finds

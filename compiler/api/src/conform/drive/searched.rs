@@ -91,7 +91,8 @@ pub fn verify_and_test_program(
 
         let mut settings = verify::Settings::default();
         settings.search.failures = failures.clone();
-        let verification = verify::verify_all_claims(deployment, &settings, host)?;
+        let all = &verify::Selection::all_claims();
+        let verification = verify::verify_selected(deployment, &settings, all, host, |_| Ok(()))?;
         let mut left_out = verification.left_out().clone();
         if verification.answer() == Answer::No {
             let reason = "the specification itself fails verification";
@@ -158,7 +159,9 @@ pub fn verify_and_test_program(
         let uncompared = coverage.uncompared_states(&subject.model);
         let reason = "the program's answers do not report the whole value under the key `state`";
         left_out.add(Omission::named(OmissionKind::State, uncompared, reason).accepted());
-        let summary = success_summary(deployment, &nodes, counts, missing_steps.is_empty());
+        let is_whole = missing_steps.answer() == Answer::Yes;
+        let summary =
+            success_summary(deployment, &nodes, counts, is_whole) + &searched.clause_on_bound;
         let comparison = Comparison::Followed {
             summary,
             counts,

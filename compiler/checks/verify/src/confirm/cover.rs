@@ -12,11 +12,9 @@ use evc_runtime::{Effects, Loc, Process, Schema, Send};
 use evc_search::{Blind, Faults, Limit, Options, Progress, Reduction, Verdict};
 
 use crate::error::{Outcome, other_error};
-use crate::scope::bounds::Bounds;
-use crate::scope::supervisor::Supervisor;
 use crate::system::history::History;
-use crate::system::setup::Setup;
 use crate::system::step_log::StepLog;
+use crate::system::task::Task;
 
 #[cfg(test)]
 mod tests;
@@ -31,6 +29,8 @@ pub struct SearchedSteps {
     pub limit: Option<Limit>,
     /// Whether the search has taken so many steps that the covers have only a sample of them.
     pub is_sample: bool,
+    /// The number of states outside the bound, if there is a bound.
+    pub cut_states: Option<u64>,
 }
 
 /// The steps of one node after its boot. States are numbered, and the initial state is 0.
@@ -55,35 +55,29 @@ pub struct Transition {
 /// For each state of a process, the messages that it has handled, each with the next state.
 type Automaton<State = Machine> = BTreeMap<State, BTreeMap<Message, State>>;
 
-/// Visits all states of a system, and returns the steps that `nodes` take. Steps that fail at run
-/// time are left out.
-///
-/// # Errors
-/// If the configuration does not describe a system.
-pub fn searched_steps(
-    setup: &Setup<'_>,
-    nodes: &BTreeSet<Loc>,
-    bounds: &Bounds,
-    supervisor: &dyn Supervisor,
-) -> Outcome<SearchedSteps> {
+/// Visits all states of `task` without reductions, and returns the steps that `nodes` take.
+pub(crate) fn search_for_steps(task: &Task<'_>, nodes: &BTreeSet<Loc>) -> Outcome<SearchedSteps> {
     let step_log = StepLog::new([]);
-    let (mut system, filter) = setup.build_system(None)?;
-    system.update_initial_processes(|loc, process| {
+    let mut observable = task.system_observing(&[], task.bounds.network)?.map_err(other_error)?;
+    let mut observations = observable.observations.clone();
+    let classifier = task.bound.is_some().then_some(&observations.classifier);
+    observable.system.update_initial_processes(|loc, process| {
         if nodes.contains(&loc) {
-            process.start_recording(loc, &step_log, None);
+            process.start_recording(loc, &step_log, classifier);
         }
     });
     let mut senders: BTreeMap<_, BTreeSet<Loc>> = BTreeMap::new();
-    let mut observer = Blind::new(|from: Loc, _: &Message, sends: &mut Vec<Send<Message>>| {
+    let mut observer = Blind::new(|from: Loc, msg: &Message, sends: &mut Vec<Send<Message>>| {
+        observations.extract_observations(from, msg, sends);
         for send in sends.iter().filter(|send| nodes.contains(&send.to)) {
             senders.entry((send.to, send.msg.clone())).or_default().insert(from);
         }
     });
-    let options = Options { faults: Faults::Allowed, ..bounds.options() };
-    let mut meter = supervisor.begin();
+    let options = Options { faults: Faults::Allowed, ..task.bounds.options() };
+    let mut meter = task.supervisor.begin();
     let mut progress = |progress: &Progress| meter.watch(progress);
     let report = evc_search::explore_with_observer(
-        &system,
+        &observable.system,
         &mut observer,
         Reduction::NONE,
         &options,
@@ -97,15 +91,18 @@ pub fn searched_steps(
             unreachable!("a search that allows faults and has no claims finds no violation")
         }
     };
-    filter.map_or(Ok(()), |filter| filter.check_no_failure())?;
+    observable.check_stepping_errors()?;
+    // A process takes no further step after a run-time error in a class that the bound reads.
+    if let Some((bound, reason)) = task.bound.as_ref().zip(observations.obstacle()) {
+        return Err(other_error(bound.failure_message(&reason)));
+    }
     meter.end(&report.coverage);
 
     let recorded = step_log.sample();
     let mut covers = BTreeMap::new();
-    for (node, process) in
-        evc_deployment::install_interpreted(setup.program, nodes.iter().copied())?
+    for (node, process) in evc_deployment::install_interpreted(&task.plain, nodes.iter().copied())?
     {
-        let boot = setup.deployment.config.boot.then(|| setup.program.schema().boot());
+        let boot = task.deployment.config.boot.then(|| task.plain.schema().boot());
         let booted = match (process, boot) {
             (Some(process), Some(boot)) => after_step(&process, &boot),
             (process, _) => process,
@@ -115,7 +112,8 @@ pub fn searched_steps(
             booted.map(|first| Cover::from_automaton(&build_automaton(&first, histories), &first));
         covers.insert(node, cover.unwrap_or_default());
     }
-    Ok(SearchedSteps { covers, senders, limit, is_sample: !step_log.is_whole() })
+    let cut_states = task.bound.as_ref().map(|bound| bound.cut_states.count());
+    Ok(SearchedSteps { covers, senders, limit, is_sample: !step_log.is_whole(), cut_states })
 }
 
 /// Returns the process after it has handled `message`, or `None` if the step fails at run time.
@@ -132,6 +130,10 @@ fn build_automaton<'h>(first: &Machine, histories: impl Iterator<Item = &'h Hist
         let mut state = first.clone();
         // Only the boot message has no index.
         for message in history.messages().into_iter().filter(|message| message.index.is_some()) {
+            // With a bound, a search also delivers messages to a process that has halted.
+            if state.halted() {
+                break;
+            }
             let steps = automaton.entry(state.clone()).or_default();
             state = match steps.entry(message.clone()) {
                 Entry::Occupied(known) => known.get().clone(),

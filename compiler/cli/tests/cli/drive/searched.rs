@@ -174,6 +174,72 @@ fn an_incomplete_search_is_no_success() {
     assert!(ended.out.contains("left out: some steps") && ended.out.contains("but there are more"));
 }
 
+/// `b` sends a `set` for each of any number of requests, and counts them.
+const COUNTED: &str = "input go : Unit internal set : Int
+    process Latch = \\slf. false on set slf n s = true ;;
+    process Count = \\slf. 0 on go slf () n = (n + 1, {set'send a n}) ;;
+    condition few on all m in Count'state == map-at b m <= 1 ;;
+    condition calm on all w in set'undelivered and all m in Count'state ==
+      bag-size w <= 1 & map-at b m <= 2 ;;
+    main Latch @ {a} || Count @ {b}";
+
+/// Returns the last lines of the report on a right program for [`COUNTED`], with `table` as the
+/// content of `[verify]`.
+fn report_with_verify_table(name: &str, table: &str) -> String {
+    let clients = "[[clients]]\nto = 'b'\nheader = 'go'\nvalues = ['()']\n";
+    let sketch = Sketch::new(name, COUNTED, &format!("{clients}[verify]\n{table}\n"));
+    let ended = RIGHT.drive(&sketch, "--node a");
+    let (_, report) = ended.out.split_once("\n\n").unwrap_or_else(|| panic!("{}", ended.err));
+    format!("{report}[status {}]\n", ended.status.expect("no signal has ended it"))
+}
+
+#[test]
+fn a_bound_makes_the_search_finite() {
+    expect![[r#"
+        the program answered 3 deliveries of `set` and 2 restarts
+        s: the program matches the specification of a in 1 local transition (all that were searched), in 0 steps from a state reached by another path, and in 2 steps after a restart; evc follows a run only until it leaves the bound `few`, which happens in 2 states
+        [status 0]
+    "#]].assert_eq(&report_with_verify_table("searched-bound", "bound = 'few'"));
+    expect![[r#"
+        the program answered 12 deliveries of `set` and 3 restarts
+        s: the program matches the specification of a in 2 local transitions (all that were searched), in 1 step from a state reached by another path, and in 3 steps after a restart; evc follows a run only until it leaves the bound `calm`, which happens in 3 states
+        [status 0]
+    "#]].assert_eq(&report_with_verify_table("searched-bound-bag", "bound = 'calm'"));
+}
+
+#[test]
+fn the_runs_that_the_configuration_skips_are_left_out() {
+    let table = "bound = 'few'\ncopies = 1\n[verify.only]\n's set' = '\\n. n = 0'";
+    expect![[r#"
+        the program answered 3 deliveries of `set` and 2 restarts
+        left out: the runs with other messages, because `[verify.only]` restricts what nodes send
+        left out: the runs with more equal messages in flight, because `[verify]` has `copies = 1`
+        s: the program matches the specification of a in 1 local transition (all that were searched), in 0 steps from a state reached by another path, and in 2 steps after a restart; evc follows a run only until it leaves the bound `few`, which happens in 2 states
+        [status 0]
+    "#]].assert_eq(&report_with_verify_table("searched-only", table));
+    expect![[r#"
+        the program answered 3 deliveries of `set` and 2 restarts
+        left out: some steps, because without reductions, the search reached its depth limit of 2 steps
+        s: the program matches the specification of a in 1 local transition (but there are more), in 0 steps from a state reached by another path, and in 2 steps after a restart
+        [status 3]
+    "#]].assert_eq(&report_with_verify_table("searched-depth", "depth = 2"));
+}
+
+#[test]
+fn a_bound_adds_no_steps_of_a_halted_process() {
+    let text = "input set : Unit input get : Unit output is : Bool
+        process Sets = \\slf. false on set slf () s = true ;;
+        condition trivial on all m in Sets'state == true ;;
+        main (Once ((\\slf. \\(). {is'send user false}) o get'base)) @ {a}";
+    let summaries = ["", "[verify]\nbound = 'trivial'\n"].map(|table| {
+        let sketch = Sketch::new("searched-halted", text, &format!("{CLIENTS}{table}"));
+        let ended = Latch { set: ":", state: "", ..RIGHT }.drive(&sketch, "--node a");
+        ended.out.lines().last().expect(&ended.err).to_owned()
+    });
+    let [unbounded, bounded] = summaries;
+    assert_eq!(bounded, unbounded + "; the search met no state outside the bound `trivial`");
+}
+
 #[test]
 fn a_violated_claim_comes_before_the_program() {
     let text = LATCH.replace("main", "invariant open on s in Latch'state == !s ;; main");
