@@ -4,13 +4,14 @@
 use std::path::PathBuf;
 
 use evc_base::count_with_noun;
-use evc_deployment::advice::{Advice, Followed};
+use evc_deployment::advice::{Advice, Ending, Followed};
 use evc_sim::Recorded;
 use serde::Serialize;
 
 use crate::deployment::Deployment;
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::left_out::{LeftOut, Omission, OmissionKind};
 
 /// The help for a file that `--follow` cannot use.
 const RIGHT_USE: &str = "`--follow` takes a run of this specification, or of an earlier version of \
@@ -53,6 +54,42 @@ pub(crate) fn followed_line(followed: &Followed) -> String {
         line += &format!("; to follow the trace, evc allowed {requests} beyond `[[clients]]`");
     }
     line
+}
+
+/// Lists the parts of a followed trace that the run has not taken. A part that is no longer
+/// possible is accepted, because that is what a mend should achieve. A part that was not tried is
+/// not.
+pub(crate) fn omissions(followed: &Followed) -> LeftOut {
+    let name = &followed.name;
+    let part = |part: &str, reason: &str| {
+        Omission::described(OmissionKind::Run, format!("{part} of `{name}`"), reason)
+    };
+    let steps = |count: usize| count_with_noun(count as u64, "step");
+    let mut left_out = LeftOut::default();
+    if !followed.skipped.is_empty() {
+        left_out.add(part(&steps(followed.skipped.len()), "no such step is possible").accepted());
+    }
+    let untried = followed.steps - followed.next_step();
+    if untried > 0 {
+        let last = format!("the last {}", steps(untried));
+        left_out.add(part(&last, "the run has reached its limit of steps"));
+    }
+    left_out.add(match followed.ending {
+        Ending::Kept => return left_out,
+        Ending::NotComplete => part("the end", "more has to happen there").accepted(),
+        Ending::NoCycle => part("the cycle", "no fair run can repeat it").accepted(),
+        Ending::OtherState => part(
+            "the cycle",
+            "its steps are possible, but end in another state than they begin in; `evc verify` \
+             without `--follow` decides whether a run repeats forever",
+        ),
+        Ending::Unstated => part(
+            "the end",
+            "the trace does not say how its run goes on; `evc verify` without `--follow` decides \
+             the claims",
+        ),
+    });
+    left_out
 }
 
 /// The numbers of steps that a run took and skipped in a followed trace, as a field of a JSON

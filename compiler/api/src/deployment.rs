@@ -44,6 +44,27 @@ impl Deployment {
         unbounded
     }
 
+    /// Returns a copy without the settings of `[verify]` that cut or thin out runs to keep a search
+    /// finite. A simulation has limits of its own.
+    pub(crate) fn without_cuts_of_runs(&self) -> Self {
+        let mut whole = self.without_bound();
+        let configuration = &mut whole.configured.configuration;
+        configuration.only.clear();
+        configuration.forget.clear();
+        configuration.verify.limits.depth = None;
+        configuration.verify.limits.copies = None;
+        whole
+    }
+
+    /// Returns a copy whose processes compute the states that a search computes, although nothing
+    /// reads them. A trace of a search can have a run-time error in such a state.
+    pub(crate) fn with_silent_states(&self, named: &[String]) -> Self {
+        let mut searched = self.clone();
+        let hir = &mut searched.configured.analysis.hir;
+        evc_driver::Silent::for_search(hir, named).keep_states(hir);
+        searched
+    }
+
     /// Returns a copy of the inner deployment, which a check may modify.
     pub(crate) fn clone_inner(&self) -> evc_deployment::Deployment {
         self.configured.clone()

@@ -112,6 +112,12 @@ impl Omission {
         Self { kind, extent, reason: reason.into(), is_accepted: false }
     }
 
+    /// Creates the omission for the run-time errors that `--allow-faults` accepts.
+    pub(crate) fn allowed_faults() -> Self {
+        let description = "the check for run-time errors";
+        Self::described(OmissionKind::Fault, description, "`--allow-faults` is given")
+    }
+
     /// Marks the omission as intentional, so that the command can still succeed.
     #[must_use]
     pub fn accepted(self) -> Self {

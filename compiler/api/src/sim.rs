@@ -41,7 +41,16 @@ use crate::style::Style;
 /// # Errors
 /// If a setting or a file that it names is wrong, or the run deviates from its trace.
 pub fn simulate(deployment: &Deployment, settings: &Settings, host: &dyn Host) -> Result<Report> {
-    stack::ample_once(|| Prepared::new(deployment, settings, host)?.simulate(settings.run.seed))
+    let run = |deployment: &Deployment| {
+        Prepared::new(deployment, settings, host)?.simulate(settings.run.seed)
+    };
+    stack::ample_once(|| match run(deployment) {
+        // A trace does not say whether nodes have written it, or a search, which computes more.
+        Err(error) if !settings.replay.is_empty() => {
+            run(&deployment.with_silent_states(&settings.check)).or(Err(error))
+        }
+        result => result,
+    })
 }
 
 /// Simulates a run that takes the steps of `trace` that are still possible and then continues with
@@ -99,8 +108,8 @@ pub fn survey(
 }
 
 impl SurveyReport {
-    /// Returns [`Answer::No`] if a run violates a claim. Otherwise the list of what was [left
-    /// out](Self::left_out) determines the answer.
+    /// Returns [`Answer::No`] if a run violates a claim or fails at run time. Otherwise the list of
+    /// what was [left out](Self::left_out) determines the answer.
     pub fn answer(&self) -> Answer {
         self.worst.as_ref().map_or_else(|| self.left_out().answer(), Report::answer)
     }

@@ -68,11 +68,18 @@
 //! {"step":7,"time":12,"event":6,"loc":"n2","message":8,"cause":null,"liar":"r4","text":"5",…}
 //! ```
 //!
-//! The first line has `"cut":true` if the run was stopped although more had to happen, for example
-//! at a step limit. Such a run violates no liveness property.
+//! The first line also says how the run [ends](End), unless its steps show that nothing is left to
+//! do. Nodes that have crashed and not recovered have stopped for good.
 //!
-//! A trace with posted messages has version 4, a trace with actions has version 5, and a trace with
-//! Byzantine nodes has version 6; all others have version 3. Real nodes write another format,
+//! | member | the run |
+//! |---|---|
+//! | `"cut":true` | was stopped although more had to happen, so it violates no liveness property |
+//! | `"complete":true` | ends here; no message that is still in flight has to arrive |
+//! | `"cycle":12` | repeats its steps from the step 12 on for ever |
+//!
+//! A trace with posted messages has version 4, a trace with actions has version 5, a trace with
+//! Byzantine nodes has version 6, and a trace with `complete` or `cycle` has version 7; all others
+//! have version 3. Real nodes write another format,
 //! [`live`], which is converted to such a trace.
 //!
 //! Lines with a `claim`, the verdicts on the properties of the specification, may follow; they are
@@ -96,7 +103,10 @@ pub use read::{Entry, Head, Line, Parser, TraceError, Written};
 pub use write::{write_incident, write_record, write_summary};
 
 /// The newest version of the format.
-pub const VERSION: u64 = 6;
+pub const VERSION: u64 = 7;
+
+/// The version of traces with Byzantine nodes that are neither complete nor have a cycle.
+const LIARS_VERSION: u64 = 6;
 
 /// The version of traces with actions, but without Byzantine nodes.
 const ACTIONS_VERSION: u64 = 5;
@@ -316,6 +326,30 @@ pub struct Summary {
     pub recovered: u64,
 }
 
+/// How a run goes on after the last step of its trace.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum End {
+    /// The trace does not say. The run is judged as it stands.
+    #[default]
+    Unstated,
+    /// The run was stopped although more had to happen.
+    Cut,
+    /// The run ends. Messages may be in flight and actions enabled, but none of them has to happen.
+    Complete,
+    /// The last steps repeat for ever.
+    Cycle {
+        /// The number of the first step that repeats.
+        first: u64,
+    },
+}
+
+impl End {
+    /// Returns whether the run is complete or has a cycle, so that all its future is known.
+    pub fn is_known(self) -> bool {
+        matches!(self, Self::Complete | Self::Cycle { .. })
+    }
+}
+
 /// A recorded run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Trace {
@@ -324,7 +358,7 @@ pub struct Trace {
     records: Vec<Record>,
     incidents: Vec<Incident>,
     summary: Summary,
-    is_cut: bool,
+    end: End,
 }
 
 impl Trace {
@@ -332,7 +366,7 @@ impl Trace {
     pub fn new(records: Vec<Record>, summary: Summary) -> Self {
         let liars = Vec::new();
         let posted = Vec::new();
-        Self { liars, posted, records, incidents: Vec::new(), summary, is_cut: false }
+        Self { liars, posted, records, incidents: Vec::new(), summary, end: End::Unstated }
     }
 
     /// Returns the trace with `incidents` as its losses, duplications, crashes and recoveries, in
@@ -359,12 +393,23 @@ impl Trace {
     /// no liveness property.
     #[must_use]
     pub fn with_cut(self, is_cut: bool) -> Self {
-        Self { is_cut, ..self }
+        self.with_end(if is_cut { End::Cut } else { End::Unstated })
+    }
+
+    /// Returns the trace with `end` as the way in which its run goes on.
+    #[must_use]
+    pub fn with_end(self, end: End) -> Self {
+        Self { end, ..self }
+    }
+
+    /// Returns how the run goes on after the last step.
+    pub fn end(&self) -> End {
+        self.end
     }
 
     /// Returns whether the run was stopped early, although more had to happen.
     pub fn is_cut(&self) -> bool {
-        self.is_cut
+        self.end == End::Cut
     }
 
     /// Appends `later`, the continuation of this run. The totals of `later` must cover both parts.
@@ -406,7 +451,7 @@ impl Trace {
         let mut out = String::new();
         let acts = |record: &Record| record.action.is_some() || record.offer_fault.is_some();
         let has_actions = self.records.iter().any(acts);
-        write::write_head(&self.liars, &self.posted, has_actions, self.is_cut, &mut out);
+        write::write_head(&self.liars, &self.posted, has_actions, self.end, &mut out);
         out
     }
 

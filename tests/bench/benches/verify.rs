@@ -24,6 +24,9 @@ use stateright::Checker;
 
 use agreement::Agreement;
 
+/// Turns off the reductions. `--plain` would also make the search follow causes.
+const UNREDUCED: &str = "--without=proof,alike,order,symmetry,saturation";
+
 /// The election in a ring, compiled to Rust.
 #[allow(dead_code, reason = "a module offers more than one program uses")]
 mod leader_ring {
@@ -138,8 +141,8 @@ fn with_claims() -> Vec<[String; 3]> {
     std::fs::write(&ring, ring_by_hand::configuration(RING)).expect("it can be written");
     let ring = ring.to_str().expect("the path of the repository is UTF-8");
     let searches: [(&str, &[&str]); 4] = [
-        ("ring of 6, five claims", &["leader-ring", "--plain", "--config", ring]),
-        ("Paxos, three claims", &["paxos", "--plain", "--config=paxos/duel.toml", "--depth=16"]),
+        ("ring of 6, five claims", &["leader-ring", UNREDUCED, "--config", ring]),
+        ("Paxos, three claims", &["paxos", UNREDUCED, "--config=paxos/duel.toml", "--depth=16"]),
         ("Byzantine Paxos, a refinement", &[BYZANTINE, "--config=byzantine-paxos/byzantine.toml"]),
         ("PBFT, a liar", &["pbft", "--config=pbft/pbft.toml", "--byzantine=r4"]),
     ];
@@ -172,9 +175,9 @@ fn savings() -> Vec<[String; 3]> {
         let config = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}.toml"));
         let text = format!("{}[verify]\ndup = {repeated}\n", ring_by_hand::configuration(ring));
         std::fs::write(&config, text).expect("it can be written");
-        saved("leader-ring", &config, &["--plain"], 0, name)
+        saved("leader-ring", &config, &[UNREDUCED], 0, name)
     });
-    let some = ["--plain", "--max-states", "30000000"];
+    let some = [UNREDUCED, "--max-states", "30000000"];
     let paxos = saved("paxos", Path::new("duel.toml"), &some, 3, "Paxos");
     [rings.concat(), paxos.to_vec()].concat()
 }

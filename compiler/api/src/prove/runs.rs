@@ -161,6 +161,7 @@ impl<'r> Runs<'r> {
             script: None,
             advice: None,
             deliveries: None,
+            knows_cycle: false,
             seed: settings.seed,
             keeps_states: false,
             needs: Needs::STEPS,

@@ -19,7 +19,7 @@ use crate::deployment::Deployment;
 use crate::error::Result;
 use crate::host::Host;
 use crate::json::with_left_out;
-use crate::left_out::LeftOut;
+use crate::left_out::{LeftOut, Omission};
 use crate::style::Style;
 
 /// The settings of an attack on a liveness claim.
@@ -45,6 +45,8 @@ pub struct AttackReport {
     pub run: Option<Report>,
     /// What the attacker achieved, or why it cannot handle the claim.
     pub result: Result<attack::Report, Refused>,
+    /// Whether the attack passes despite run-time errors.
+    allows_faults: bool,
 }
 
 /// Simulates a run in which an attacker orders the deliveries to keep a liveness claim unfulfilled,
@@ -66,13 +68,13 @@ pub fn attack(
             attack.runs.map(|runs| attacked.attack_with_many_seeds(runs.get())).transpose(),
         )? {
             Ok(series) => series,
-            Err(reason) => return Ok(AttackReport::new(attack, None, Err(reason))),
+            Err(reason) => return Ok(AttackReport::new(attack, settings, None, Err(reason))),
         };
         let seed = series.as_ref().map_or(simulation.seed, |series| series.worst_seed);
         let result = separate_refusal(
             attacked.attack(seed, attack.keeps_run || attacked.has_assumptions()),
         )?;
-        let mut report = AttackReport::new(attack, series, result);
+        let mut report = AttackReport::new(attack, settings, series, result);
         let Ok(attack::Report { schedule: Some(deliveries), end, .. }) = &report.result else {
             return Ok(report);
         };
@@ -107,27 +109,37 @@ fn separate_refusal<T>(result: Result<T, NoAttack>) -> Result<Result<T, Refused>
 impl AttackReport {
     fn new(
         attack: &Attack,
+        settings: &Settings,
         series: Option<Series>,
         result: Result<attack::Report, Refused>,
     ) -> Self {
-        Self { claim: attack.claim.clone(), series, run: None, result }
+        let allows_faults = settings.run.allows_faults;
+        Self { claim: attack.claim.clone(), series, run: None, result, allows_faults }
     }
 
-    /// Returns [`Answer::No`] if the claim is violated, and [`Answer::Unknown`] if it was not
-    /// evaluated. A claim that is merely still open at a limit does not count as violated, because
-    /// it may be fulfilled later.
+    fn has_faults(&self) -> bool {
+        self.result.as_ref().is_ok_and(|report| report.faults > 0)
+    }
+
+    /// Returns [`Answer::No`] if the claim is violated or a step has a run-time error that is not
+    /// allowed, and [`Answer::Unknown`] if it was not evaluated. A claim that is merely still open
+    /// at a limit does not count as violated, because it may be fulfilled later.
     pub fn answer(&self) -> Answer {
         match &self.result {
             Ok(attack::Report { end: End::Violated, .. }) => Answer::No,
+            _ if self.has_faults() && !self.allows_faults => Answer::No,
             Ok(_) | Err(_) => self.left_out().answer(),
         }
     }
 
-    /// Lists the claim as left out if the attacker could not evaluate it.
+    /// Lists the claim if the attacker could not evaluate it, and run-time errors that are allowed.
     pub fn left_out(&self) -> LeftOut {
         let mut left_out = LeftOut::default();
         if self.result.is_err() {
             left_out.add(unevaluated_claim_omission(&self.claim));
+        }
+        if self.has_faults() && self.allows_faults {
+            left_out.add(Omission::allowed_faults().accepted());
         }
         left_out
     }
@@ -157,6 +169,7 @@ impl AttackReport {
         let line = match &self.result {
             Ok(report) => json!({
                 "claim": self.claim,
+                "faults": report.faults,
                 "attack": report.success().word(),
                 "steps": report.steps,
                 "time_ms": report.time_ms,

@@ -19,7 +19,7 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::left_out::LeftOut;
 use crate::style::Style;
-use crate::verify::{self, Question};
+use crate::verify::{self, Question, Selection};
 
 /// The settings of the mixed schedule.
 #[derive(Clone, Copy, Debug)]
@@ -52,13 +52,18 @@ pub fn mixed_run(
     host: &dyn Host,
 ) -> Result<Report> {
     let search = to_verify_settings(settings, mixed, Share::Single, 0..1)?;
-    let case = verify::verify_all_claims(deployment, &search, host)?.into_first_case();
+    let case = make_runs(deployment, &search, host)?.into_first_case();
     let SingleRun { trace, journal } = case.findings.single_run.expect("it was asked for");
     let run = Run::recorded(trace, Some(journal));
     let claims = Claims::select(&case.scope.deployment, &settings.check, false)?;
     let verdicts = claims.map(|claims| claims.judge_run(&run)).transpose()?;
+    let allows_faults = settings.run.allows_faults;
+    let mut left_out =
+        omissions::run_omissions(&run, verdicts.as_ref(), settings.no_claims, allows_faults);
+    left_out.add_all(&verify::inherited_omissions(&case.scope));
     Ok(Report {
-        left_out: omissions::run_omissions(&run, verdicts.as_ref(), settings.no_claims),
+        left_out,
+        allows_faults,
         verdicts,
         deployment: Arc::new(case.scope.deployment),
         run,
@@ -81,7 +86,17 @@ pub fn mixed_runs(
     host: &dyn Host,
 ) -> Result<MixedReport> {
     let search = to_verify_settings(settings, mixed, Share::All, runs)?;
-    Ok(MixedReport { search: verify::verify_all_claims(deployment, &search, host)? })
+    Ok(MixedReport { search: make_runs(deployment, &search, host)? })
+}
+
+/// Makes the mixed runs of `search`, with all claims, and without the limits of a search.
+fn make_runs(
+    deployment: &Deployment,
+    search: &verify::Settings,
+    host: &dyn Host,
+) -> Result<verify::Report> {
+    let deployment = &deployment.without_cuts_of_runs();
+    verify::verify_selected(deployment, search, &Selection::all_claims(), host, |_| Ok(()))
 }
 
 /// Translates the simulation `settings` into the verification settings that produce the mixed runs
@@ -99,6 +114,7 @@ fn to_verify_settings(
     let search = evc_verify::Settings {
         failures: settings.failures.clone(),
         byzantine: run.byzantine.as_deref().map(Byzantine::from),
+        allows_faults: run.allows_faults,
         limits: Limits {
             lies: bound(run.lies, usual.lies),
             depth: bound(run.steps, usual.steps),
@@ -159,7 +175,11 @@ impl MixedReport {
 
     /// Returns what the runs have not checked.
     pub fn left_out(&self) -> LeftOut {
-        self.search.left_out_of_sample()
+        let mut left_out = self.search.left_out_of_sample();
+        if self.search.answer() != Answer::No {
+            left_out.add_all(&verify::inherited_omissions(&self.search.last().scope));
+        }
+        left_out
     }
 
     /// Renders the coverage, the verdicts and any counterexample, for each set of Byzantine nodes.

@@ -5,6 +5,7 @@ use evc_deployment::Deployment;
 use evc_reference::Verdict;
 use evc_sim::{Claims, REQUESTS_MAX, Run, Settings, Survey, Verdicts};
 
+use crate::advice;
 use crate::left_out::{LeftOut, Omission, OmissionKind};
 
 /// The reason given for a claim whose verdict depends on events after the end of the run.
@@ -65,13 +66,28 @@ pub(crate) fn request_limit_omission() -> Omission {
 }
 
 /// Lists what one run has left out.
-pub(super) fn run_omissions(run: &Run, verdicts: Option<&Verdicts>, skips_claims: bool) -> LeftOut {
+pub(super) fn run_omissions(
+    run: &Run,
+    verdicts: Option<&Verdicts>,
+    skips_claims: bool,
+    allows_faults: bool,
+) -> LeftOut {
     let mut left_out = verdicts.map(unevaluated_claims).unwrap_or_default();
     if skips_claims {
         left_out.add(skipped_claims_omission("--no-claims", verdicts.is_some()));
     }
+    if allows_faults && run.trace.summary().faults > 0 {
+        left_out.add(Omission::allowed_faults().accepted());
+    }
     if run.is_at_default_limit {
         left_out.add(step_limit_omission(1, Settings::STEPS));
+    }
+    // A run with a violation has shown what the trace was followed for.
+    let is_violated = |verdict: &Verdict| matches!(verdict, Verdict::Violated(_));
+    if let Some(followed) = &run.followed
+        && !verdicts.is_some_and(|verdicts| verdicts.all().iter().any(is_violated))
+    {
+        left_out.add_all(&advice::omissions(followed));
     }
     left_out
 }
@@ -101,6 +117,9 @@ pub(crate) fn accepted_survey_omissions(survey: &Survey) -> LeftOut {
     let mut left_out = LeftOut::default();
     if survey.skips_claims {
         left_out.add(skipped_claims_omission("--no-claims", survey.has_claims()));
+    }
+    if survey.faulty > 0 && survey.worst.is_none() {
+        left_out.add(Omission::allowed_faults().accepted());
     }
     if survey.at_default_limit > 0 {
         left_out.add(step_limit_omission(survey.at_default_limit, Settings::STEPS));

@@ -9,6 +9,7 @@ use evc_deployment::advice::Advice;
 use evc_driver::Files;
 use evc_ir::System;
 use evc_runtime::sim::Schedule;
+use evc_runtime::trace::End;
 use evc_sim::network::{self, Environment};
 use evc_sim::{Claims, Needs, Recorded, Resources, Run, Scheme, Simulation, Verdicts};
 
@@ -97,6 +98,8 @@ impl<'a> Prepared<'a> {
                 .help("leave out `--replay`, `--byzantine` and `--twins`"));
         }
         let advice = advice::read_advice(trace, deployment, host)?;
+        let searched = advice.has_faults.then(|| deployment.with_silent_states(&settings.check));
+        let deployment = searched.as_ref().unwrap_or(deployment);
         Self::resolve_settings(deployment, settings, host, load_trace, Some(advice))
     }
 
@@ -163,6 +166,7 @@ impl<'a> Prepared<'a> {
             script: self.recorded.as_ref(),
             advice: self.advice.as_ref(),
             deliveries: None,
+            knows_cycle: false,
             seed: self.settings.run.seed,
             keeps_states: self.settings.keep.states,
             needs: Needs::STEPS,
@@ -184,7 +188,8 @@ impl<'a> Prepared<'a> {
             window.event_range().unwrap_or(0..=0)
         };
         let needs = Needs { text: keep.lines, events };
-        let simulation = Simulation { seed, needs, ..self.base_simulation() };
+        let mut simulation = Simulation { seed, needs, ..self.base_simulation() };
+        simulation.knows_cycle = *engine != Engine::Interp && self.has_cycle(&simulation)?;
         let order = match run.schedule {
             _ if self.recorded.is_some() => Order::Recorded,
             _ if self.advice.is_some() => Order::Followed { seed },
@@ -202,6 +207,17 @@ impl<'a> Prepared<'a> {
             report.explained = Some(with_states.run_interpreted(system)?);
         }
         Ok(report)
+    }
+
+    /// Returns whether the interpreter repeats the cycle of the trace that `simulation` replays or
+    /// follows. Only its processes can be compared, so it decides that for all engines.
+    fn has_cycle(&self, simulation: &Simulation<'_>) -> Result<bool> {
+        let recorded = self.recorded.as_ref().map(|recorded| recorded.head.end);
+        let Some(End::Cycle { .. }) = recorded.or(self.advice.as_ref().map(|it| it.end)) else {
+            return Ok(false);
+        };
+        let run = simulation.run_interpreted(&lower_to_automata(&self.deployment.analysis)?)?;
+        Ok(matches!(run.trace.end(), End::Cycle { .. }))
     }
 
     /// Executes `simulation` with the engine that the settings select.
@@ -228,8 +244,15 @@ impl<'a> Prepared<'a> {
         let verdicts: Option<Verdicts> = claims.map(|claims| claims.judge_run(&run)).transpose()?;
         let deployment = self.deployment.clone();
         let skips_claims = omissions::skips_claims(&deployment, self.settings.no_claims);
+        let allows_faults = self.settings.run.allows_faults;
         Ok(Report {
-            left_out: omissions::run_omissions(&run, verdicts.as_ref(), skips_claims),
+            left_out: omissions::run_omissions(
+                &run,
+                verdicts.as_ref(),
+                skips_claims,
+                allows_faults,
+            ),
+            allows_faults,
             deployment,
             run,
             verdicts,

@@ -4,10 +4,12 @@ use std::fmt;
 use std::io::{self, Write};
 use std::sync::Arc;
 
+use evc_base::count_with_noun;
+use evc_chart::Palette;
 use evc_chart::sequence::{self, Chart};
 use evc_deployment::Deployment;
 use evc_deployment::advice::Followed;
-use evc_runtime::trace::Trace;
+use evc_runtime::trace::{End, Trace};
 use evc_sim::{PRINTED_EVENTS_MAX, Run, Verdicts, network};
 
 use super::settings::Window;
@@ -18,12 +20,17 @@ use crate::left_out::LeftOut;
 use crate::style::Style;
 use crate::{advice, json, verdicts};
 
+/// The last line for a run with a run-time error.
+const FAULT_LINE: &str = "failed: the run has a run-time error; `--allow-faults` accepts that\n";
+
 /// A finished run, with the verdicts on its claims.
 pub struct Report {
     pub(super) deployment: Arc<Deployment>,
     pub(super) run: Run,
     pub(super) verdicts: Option<Verdicts>,
     pub(super) left_out: LeftOut,
+    /// Whether the run passes despite run-time errors.
+    pub(super) allows_faults: bool,
     pub(super) order: Order,
     pub(super) window: Window,
     /// The same run with its states, if it is short and violates a claim.
@@ -44,13 +51,15 @@ pub(super) enum Order {
 }
 
 impl Report {
-    /// Returns [`Answer::No`] if the run violates a claim. Otherwise the list of what was [left
-    /// out](Self::left_out) determines the answer.
+    /// Returns [`Answer::No`] if the run violates a claim, or has a run-time error that is not
+    /// allowed. Otherwise the list of what was [left out](Self::left_out) determines the answer.
     pub fn answer(&self) -> Answer {
-        match self.verdicts().and_then(verdicts::first_violation_marks) {
-            Some(_) => Answer::No,
-            None => self.left_out.answer(),
-        }
+        let is_violated = self.verdicts().and_then(verdicts::first_violation_marks).is_some();
+        if is_violated || self.fails_at_run_time() { Answer::No } else { self.left_out.answer() }
+    }
+
+    fn fails_at_run_time(&self) -> bool {
+        self.run.trace.summary().faults > 0 && !self.allows_faults
     }
 
     /// Returns what the run has not checked.
@@ -128,8 +137,13 @@ impl Report {
         }
         text.extend(self.followed_line().map(|line| line + "\n"));
         text += &summarise_run(&self.run);
+        text += &describe_end(&self.run.trace);
         text.extend(self.verdicts().map(|verdicts| verdicts::render_lines(verdicts, palette)));
-        text + &self.left_out.text(style)
+        text += &self.left_out.text(style);
+        if self.fails_at_run_time() {
+            text += &Palette::led(palette.bad, FAULT_LINE);
+        }
+        text
     }
 
     /// Draws the chart of `run`, with its network partitions and the events that violate a claim.
@@ -160,6 +174,18 @@ impl Report {
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.text(&Style::PLAIN))
+    }
+}
+
+/// Returns a line that says how the run goes on, if its steps do not show that.
+fn describe_end(trace: &Trace) -> String {
+    match trace.end() {
+        End::Unstated | End::Cut => String::new(),
+        End::Complete => "the run ends here: nothing more has to happen\n".to_owned(),
+        End::Cycle { first } => {
+            let steps = (trace.records().len() + trace.incidents().len()) as u64 - first;
+            format!("the run goes on forever, in a cycle of {}\n", count_with_noun(steps, "step"))
+        }
     }
 }
 

@@ -218,6 +218,9 @@ pub fn describe_failure_model(scope: &Scope, network: Network, is_any: bool) -> 
             let state = match recovery {
                 Recovery::Kept if notices_restarts => ", keeping only durable state".to_owned(),
                 Recovery::Kept => ", without losing state".to_owned(),
+                Recovery::Fresh if kept.is_empty() && notices_restarts => {
+                    ", losing all state (to keep durable state, add `--recovery kept`)".to_owned()
+                }
                 Recovery::Fresh if kept.is_empty() => String::new(),
                 Recovery::Fresh => format!("; state survives a crash only at {}", named(&kept)),
             };

@@ -5,7 +5,6 @@ use evc_chart::sequence::{self, Chart};
 use evc_hir::Hir;
 use evc_reference::Claim;
 use evc_reference::judge::{FalsePart, Violation};
-use evc_search::Network;
 use evc_verify::{End, FalseLemma, Found, Length};
 
 use super::case::Case;
@@ -23,11 +22,6 @@ pub(super) fn render_chart_and_steps(chart: &Chart, style: &Style) -> String {
     let list = sequence::render_steps(&chart.folded(STEPS_EVENTS_MAX), &style.palette);
     format!("{}\n{list}", style.render_chart(chart))
 }
-
-/// The warning for a counterexample that may be due to `--copies`.
-const DROPPED_COPIES: &str = "Messages beyond the limit of `--copies` are lost, which may be the \
-                              cause of this violation. To limit copies without losing messages, \
-                              use a `bound` instead.\n";
 
 /// Returns the sentence that says which `part` of `conclusion` is false at the end of a run. If
 /// that is the whole conclusion, the sentence gives only the values, and is empty without any.
@@ -191,10 +185,7 @@ impl Case {
         let part = part.unwrap_or_default();
         let fairness =
             self.explain_starved_action(found.end) + &self.explain_postponed_actions(found.end);
-        let may_drop_copies = self.scope.bounds.given.copies != Network::ANY
-            && !self.reference.undelivered_headers(claim).is_empty();
-        let copies = if may_drop_copies { DROPPED_COPIES } else { "" };
-        format!("{what}\n{facts}{stops}{why}\n{part}{fairness}{copies}")
+        format!("{what}\n{facts}{stops}{why}\n{part}{fairness}")
     }
 
     /// Returns the sentence that names the enabled actions that the run never takes because they

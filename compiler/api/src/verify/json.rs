@@ -233,6 +233,7 @@ fn limit_for_programs(limit: Limit) -> String {
         Limit::Standstill => "nodes can exchange messages without a delay forever, and runs in \
                               which a delay ends after that are not explored"
             .to_owned(),
+        Limit::Copies => limit.to_string(),
         Limit::Vain(steps) => format!("the last {steps} steps found no new state"),
         Limit::Runs(1) => "one run does not cover all states".to_owned(),
         Limit::Runs(runs) => format!("{runs} runs do not cover all states"),

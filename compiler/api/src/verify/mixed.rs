@@ -36,6 +36,9 @@ impl Case {
     pub(super) fn how_to_repeat_line(&self) -> String {
         let stall = self.findings.stall.as_ref().map(|stall| stall.seed);
         let Some(seed) = self.findings.seed.or(stall) else { return String::new() };
+        if self.findings.mixed.is_some_and(|counts| counts.runs == 0) {
+            return "This is the run of the trace.\n".to_owned();
+        }
         let repeats = |found: &Found| matches!(found.end, End::Repeated { .. });
         let is_endless = stall.is_some() || self.findings.found.as_ref().is_some_and(repeats);
         let how = match self.scope.bounds.mixing.is_alone() {
@@ -102,7 +105,7 @@ impl Case {
         format!(
             "{what}, {}{}",
             describe_sampled_environment(self.scope.bounds.given),
-            self.clause_on_bound()
+            self.clauses_on_cut_runs()
         )
     }
 

@@ -1,14 +1,18 @@
 //! Lists what the searches have left out, and decides which omissions are accepted.
 
 use evc_config::{Expected, ExpectedGoal};
+use evc_driver::Silent;
 use evc_reference::Claim;
 use evc_search::{Faults, Limit};
 use evc_verify::{Conclusion, Judgement, Scope, Status};
 
 use super::case::Case;
 use super::covered::describe_limit;
+use super::inherited::skipped_restarts;
 use super::selection::Expectation;
 use super::text::verdict_name;
+use super::vacuous::VACUOUS;
+use crate::advice;
 use crate::answer::Answer;
 use crate::left_out::{LeftOut, Omission, OmissionKind};
 
@@ -154,6 +158,10 @@ fn add_uncovered_runs(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>) {
         left_out
             .add(runs("a run with a run-time error", "a limit has ended the search for that run"));
     }
+    if let Some(followed) = &findings.followed {
+        left_out.add_all(&advice::omissions(followed));
+    }
+    left_out.add_all(&skipped_restarts(&case.scope));
     if findings.stall.is_some() {
         left_out.add(runs("the rest of a run that seems to stall", "evc stopped waiting"));
     }
@@ -167,12 +175,15 @@ fn add_unasked_questions(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>
     let has_expectations = matches!(demand, Demand::Verdicts { .. });
     let shows_only_faults = conclusion == Conclusion::Verified && findings.claims.is_empty();
     if scope.bounds.faults == Faults::Allowed {
-        let omission = Omission::described(
-            OmissionKind::Fault,
-            "the check for run-time errors",
-            "`--allow-faults` is given",
-        );
-        left_out.add(omission.accepted_if(!shows_only_faults));
+        left_out.add(Omission::allowed_faults().accepted_if(!shows_only_faults));
+    } else if !findings.claims.is_empty() {
+        let hir = &scope.deployment.analysis.hir;
+        for name in Silent::with_unchecked_arithmetic(hir) {
+            let description = format!("overflows in the state of `{name}`");
+            let reason =
+                "no message and no claim depends on that state, so nodes do not compute it";
+            left_out.add(Omission::described(OmissionKind::Fault, description, reason).accepted());
+        }
     }
     // A specification without claims may be checked for run-time errors alone. But if it defines
     // propositions or is a test, the user has probably forgotten the claims.
@@ -191,8 +202,7 @@ fn add_unasked_questions(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>
     // With expectations, `vacuous` is a verdict that is either expected or wrong.
     if conclusion == Conclusion::Vacuous && !has_expectations {
         let names = findings.claims.iter().map(|judgement| reference.name(judgement.claim));
-        let reason = "the verdict `vacuous` proves nothing";
-        left_out.add(Omission::named(OmissionKind::Claim, names, reason));
+        left_out.add(Omission::named(OmissionKind::Claim, names, VACUOUS));
     }
 }
 
@@ -217,6 +227,11 @@ fn is_intended_limit(limit: Limit, Scope { deployment, bounds, .. }: &Scope) -> 
         Limit::Vain(_) | Limit::Runs(_) => has_none,
         // Every state was visited.
         Limit::Endless | Limit::Standstill => true,
-        Limit::Disk(_) | Limit::Stopped | Limit::Observer | Limit::Misled | Limit::Reduced => false,
+        Limit::Copies
+        | Limit::Disk(_)
+        | Limit::Stopped
+        | Limit::Observer
+        | Limit::Misled
+        | Limit::Reduced => false,
     }
 }

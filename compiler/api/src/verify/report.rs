@@ -14,6 +14,7 @@ use super::covered::{describe_limit, incomplete_verdict, verdict_for_all_liar_se
 use super::omissions::{self, Demand};
 use super::selection::Expectation;
 use super::vacuity;
+use super::vacuous::VacuousClaims;
 use crate::answer::Answer;
 use crate::error::Result;
 use crate::left_out::{LeftOut, Omission, OmissionKind};
@@ -34,6 +35,8 @@ pub struct Report {
     /// of the searches.
     pub(super) comparison: Option<Comparison>,
     pub(super) left_out: LeftOut,
+    /// The last line, if the verification fails only because some claims are vacuous.
+    pub(super) vacuity_line: Option<String>,
 }
 
 impl Report {
@@ -99,6 +102,15 @@ impl Report {
         self.left_out.add_all(more);
     }
 
+    /// Lists the `vacuous` claims of a command that ends with this verification, and has no other
+    /// reason to fail.
+    pub fn leave_out_vacuous(&mut self, vacuous: &VacuousClaims) {
+        if self.answer() == Answer::Yes {
+            self.vacuity_line = vacuous.last_line();
+            self.leave_out(&vacuous.left_out());
+        }
+    }
+
     /// Returns what the random runs have left out, when the user asked only for a fixed number of
     /// runs. Stopping at that number is then not an omission.
     pub(crate) fn left_out_of_sample(&self) -> LeftOut {
@@ -141,6 +153,9 @@ impl Report {
     /// Renders the comparison with the expected verdicts, or the combined verdict for several sets
     /// of Byzantine nodes. The result is empty if the last case already gives the verdict.
     pub fn conclusion(&self, style: &Style) -> String {
+        if let Some(line) = &self.vacuity_line {
+            return Palette::led(style.palette.unsure, line);
+        }
         if let Some(Comparison { answer, words }) = &self.comparison {
             return Palette::led(answer.style(&style.palette), &format!("{words}\n"));
         }

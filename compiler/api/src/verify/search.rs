@@ -15,6 +15,7 @@ use super::omissions::{self, Demand};
 use super::report::Report;
 use super::selection::Selection;
 use super::settings::{Engine, Question, Settings, Task, resolve_scope};
+use super::vacuous::VacuousClaims;
 use crate::advice;
 use crate::deployment::Deployment;
 use crate::error::{Diagnostics, Error, Result};
@@ -27,18 +28,6 @@ use crate::specification::lower_to_automata;
 /// If the settings do not fit the deployment, or the specification cannot be compiled.
 pub fn verify(deployment: &Deployment, settings: &Settings, host: &dyn Host) -> Result<Report> {
     verify_each(deployment, settings, host, |_| Ok(()))
-}
-
-/// Verifies like [`verify`], but ignores `claims` and `bound` in `[verify]`. Commands other than
-/// `evc verify` use this.
-pub(crate) fn verify_all_claims(
-    deployment: &Deployment,
-    settings: &Settings,
-    host: &dyn Host,
-) -> Result<Report> {
-    verify_selected(&deployment.without_bound(), settings, &Selection::all_claims(), host, |_| {
-        Ok(())
-    })
 }
 
 /// Verifies like [`verify`], and calls `show` with each case as soon as its search ends.
@@ -191,9 +180,21 @@ fn search_cases(
             cases.append(&mut same_claims);
         }
         let scenario = selection.scenario().map(str::to_owned);
-        let mut report = Report { cases, sets_of_liars, scenario, comparison: None, left_out };
+        let mut report = Report {
+            cases,
+            sets_of_liars,
+            scenario,
+            comparison: None,
+            left_out,
+            vacuity_line: None,
+        };
         if let Some(expectations) = selected.expectations() {
             report.apply_expectations(expectations, goals);
+        }
+        if !selection.is_one_of_several {
+            let mut vacuous = VacuousClaims::default();
+            vacuous.record(report.cases());
+            report.leave_out_vacuous(&vacuous);
         }
         Ok(report)
     })

@@ -27,6 +27,9 @@ pub struct Selection {
     /// Whether the verdicts are compared with `[verify.expect]`, if the configuration has that
     /// table.
     pub has_expectations: bool,
+    /// Whether other verifications may test a claim that is vacuous in this one. The caller then
+    /// collects the [`VacuousClaims`](super::VacuousClaims).
+    pub is_one_of_several: bool,
     scenario: Option<Scenario>,
     /// Whether the list `claims` of the configuration has no effect.
     ignores_list: bool,
@@ -64,7 +67,7 @@ impl Selection {
     /// Selects all claims, ignoring the configuration's list. Commands other than `evc verify` need
     /// this.
     pub(crate) fn all_claims() -> Self {
-        Self { ignores_list: true, ..Self::default() }
+        Self { ignores_list: true, is_one_of_several: true, ..Self::default() }
     }
 
     /// Returns a copy of this selection for each scenario of the configuration. If `only` names

@@ -1,7 +1,6 @@
 //! The settings of a verification, and the scope to which they resolve.
 
 use evc_driver::Silent;
-use evc_hir::Hir;
 use evc_reference::{Claim, Reference};
 use evc_verify::{Resources, Scope};
 
@@ -76,7 +75,7 @@ impl Settings {
                 // processes must not undo the steps of others, and an upgrade must not see their
                 // states.
                 if !search.allows_faults && self.upgrade.is_none() {
-                    keep_silent_processes(hir, named);
+                    Silent::for_search(hir, named).keep_states(hir);
                 }
                 None
             }
@@ -126,16 +125,4 @@ pub(crate) fn resolve_scope(
     let memory = &|asked| host.memory(asked);
     Ok(search
         .resolve(deployment, Resources { threads: host.threads(), memory, disk: host.disk() })?)
-}
-
-/// Makes processes that send nothing compute their states, where that can reveal a run-time error.
-fn keep_silent_processes(hir: &mut Hir, named: &[String]) {
-    let has_claims = !(hir.properties.is_empty()
-        && hir.guarantees.is_empty()
-        && hir.refinements.is_empty()
-        && named.is_empty());
-    // With claims, not all such states are kept: a state that only counts would make the search
-    // infinite.
-    let kept = if has_claims { Silent::Partial } else { Silent::All };
-    kept.keep_states(hir);
 }

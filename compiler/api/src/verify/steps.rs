@@ -7,11 +7,11 @@ use evc_config::{Byzantine, Failures};
 use evc_ir::System;
 use evc_runtime::Loc;
 use evc_runtime::trace::Recovery;
-use evc_search::Delays;
-use evc_verify::{Scope, SearchedSteps};
+use evc_verify::SearchedSteps;
 
 use super::bound::describe_bound;
 use super::covered::describe_limit;
+use super::inherited::inherited_omissions;
 use super::settings::resolve_scope;
 use crate::error::Result;
 use crate::host::Host;
@@ -49,7 +49,7 @@ pub(crate) fn collect_node_steps(
     let steps = evc_verify::searched_steps(scope, system, nodes, &*supervisor)?;
     supervisor.pause();
 
-    let mut left_out = runs_skipped_by_configuration(scope);
+    let mut left_out = inherited_omissions(scope);
     let some_steps = |reason| Omission::described(OmissionKind::Run, "some steps", reason);
     if let Some(limit) = steps.limit {
         left_out.add(some_steps(format!("without reductions, {}", describe_limit(limit))));
@@ -73,27 +73,4 @@ pub(crate) fn collect_node_steps(
     let clause_on_bound = bound.map(|bound| describe_bound(&bound.text, steps.cut_states));
     let clause_on_bound = clause_on_bound.unwrap_or_default();
     Ok(NodeSteps { steps, forgetful_nodes, left_out, clause_on_bound })
-}
-
-/// Lists the runs that `[verify]` excludes from `scope` on purpose. A limit such as the depth is
-/// not among them, because a search reports whether it has reached it.
-fn runs_skipped_by_configuration(Scope { deployment, bounds, .. }: &Scope) -> LeftOut {
-    let mut left_out = LeftOut::default();
-    let mut skip = |runs: &str, reason: &str| {
-        left_out.add(Omission::described(OmissionKind::Run, runs, reason).accepted());
-    };
-    if !deployment.configuration.only.is_empty() {
-        skip("the runs with other messages", "`[verify.only]` restricts what nodes send");
-    }
-    let copies = bounds.network.copies;
-    if copies < u32::MAX {
-        skip(
-            "the runs with more equal messages in flight",
-            &format!("`[verify]` has `copies = {copies}`"),
-        );
-    }
-    if bounds.network.delays == Delays::Timed {
-        skip("the runs in which a timer overtakes a message", "`[verify]` has timed delays");
-    }
-    left_out
 }

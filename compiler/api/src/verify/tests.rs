@@ -5,7 +5,7 @@
 
 use evc_driver::Memory;
 use evc_search::Strategy;
-use evc_verify::{Conclusion, Confirmed, Findings, ReductionKind, Status};
+use evc_verify::{Conclusion, Confirmed, Findings, Shortcut, Status};
 use expect_test::{Expect, expect};
 
 use super::search::find;
@@ -95,7 +95,7 @@ fn a_small_system_is_confirmed_in_all_local_transitions() {
         invariant small on count in P'state == count < 5 ;;
         main P @ {node}";
     let mut plain = Settings::default();
-    plain.search.without = ReductionKind::ALL.into();
+    plain.search.without = Shortcut::optional();
     let mut deep = Settings::default();
     deep.search.route = Some((Strategy::Depth, 0));
     for settings in [Settings::default(), plain, deep] {

@@ -322,7 +322,7 @@ impl Case {
                 let hints: String = hints.into_iter().flatten().collect();
                 let claims = self.claims_at_limit();
                 let line = incomplete_verdict(limit, &claims, &coverage, self.scope.bounds.network);
-                return hints + &line + &self.clause_on_bound();
+                return hints + &line + &self.clauses_on_cut_runs();
             }
             // The search ended early because it found that `[verify.forget]` forgets too much.
             Conclusion::Undecided
@@ -401,13 +401,27 @@ impl Case {
             said(has_few_requests, "; clients send only the requests that `[[clients]]` allows"),
             &self.clause_on_bound(),
             &self.clause_on_liveness(),
-            said(
-                !configuration.only.is_empty(),
-                "; only the messages that `[verify.only]` allows are sent",
-            ),
+            self.clause_on_filter(),
             &self.clause_on_forgetting(),
         ]
         .concat()
+    }
+
+    /// Returns the clauses that say which settings end runs early. They restrict even the part that
+    /// an incomplete search has covered.
+    pub(super) fn clauses_on_cut_runs(&self) -> String {
+        let depth = self.scope.bounds.depth_max.filter(|_| self.scope.bounds.mixing.is_alone());
+        let depth = depth.map(|it| format!("; a run has at most {}", count_with_noun(it, "step")));
+        self.clause_on_bound() + self.clause_on_filter() + &depth.unwrap_or_default()
+    }
+
+    /// Returns the clause for `[verify.only]`. It is empty if the configuration has no such
+    /// section.
+    fn clause_on_filter(&self) -> &'static str {
+        if self.scope.deployment.configuration.only.is_empty() {
+            return "";
+        }
+        "; only the messages that `[verify.only]` allows are sent"
     }
 
     /// Returns the clause that states what a verdict assumes if the configuration has

@@ -65,8 +65,8 @@ pub struct Liars<'a> {
 
 impl<'a> Liars<'a> {
     /// Creates the generator for the Byzantine nodes of `deployment`, whose lowered specification
-    /// is `system`. `observed` is the specification with the observations of the claims, if these
-    /// are known.
+    /// is `system`. `observed` is the specification with all observations. Without it, no messages
+    /// count as having the same effect.
     ///
     /// # Errors
     /// If the specification cannot run with the configuration.
@@ -98,20 +98,20 @@ impl<'a> Liars<'a> {
 
     /// Returns the Byzantine messages for the current search, with one representative for messages
     /// that have the same effect.
-    pub fn lies(&self) -> Arc<Lies<Message>> {
-        alike::merge_equivalent_lies(&self.tried.lies, &self.universe).into()
+    pub fn lies(&self) -> Lies<Message> {
+        alike::merge_equivalent_lies(&self.tried.lies, &self.universe)
     }
 
     /// Returns the Byzantine messages like [`Self::lies`], together with the `further` ones. Each
     /// requires the honest signatures that it contains.
-    pub fn lies_with(&self, further: &[Lie<Message>]) -> Arc<Lies<Message>> {
+    pub fn lies_with(&self, further: &[Lie<Message>]) -> Lies<Message> {
         let mut lies = self.tried.lies.clone();
         for lie in further {
             if !lies.contains(lie) {
                 lies.push(lie.clone());
             }
         }
-        alike::merge_equivalent_lies(&lies, &self.universe).into()
+        alike::merge_equivalent_lies(&lies, &self.universe)
     }
 
     /// Adds the values in `messages`, which have occurred in a search, and rebuilds the Byzantine

@@ -129,7 +129,7 @@ pub use bijection::LabelImages;
 pub use bound::{Bound, CutStates, NewJudge};
 pub use flight::{DeliveryConstraint, Flight};
 pub use ids::LabelId;
-pub use lies::{Fact, Learning, Lie, Lies, Permutation, Renaming};
+pub use lies::{Fact, Learning, Lie, Lies};
 pub use liveness::check::LivenessCheck;
 pub use liveness::response::Keeping;
 pub use liveness::runs::{StateGraph, ViolatingRun};
@@ -143,7 +143,6 @@ pub use reduce::ample::Ample;
 pub use reduce::bisimulation::Bisimulation;
 pub use reduce::precedence::always_preceded;
 pub use reduce::reachability::{GivenUp, LocalReachability};
-pub use reduce::saturation::obstacle_to_saturation;
 pub use reduce::symmetry::share::SymmetryShare;
 pub use reduce::symmetry::{Obstacle, Symmetry};
 pub use report::{

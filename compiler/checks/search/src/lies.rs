@@ -35,20 +35,6 @@ pub type Fact = u32;
 /// A function that extracts the signed facts from a message that a process sends.
 pub type Learning<M> = dyn Fn(&M) -> Vec<Fact> + Send + Sync;
 
-/// A permutation of locations. Locations without an entry map to themselves.
-pub type Permutation = BTreeMap<Loc, Loc>;
-
-/// Applies permutations of locations to Byzantine messages and facts. Only programs of version
-/// 0.1.1 use this trait.
-pub trait Renaming<M>: Send + Sync {
-    /// Applies `permutation` to `msg`, and returns the result in a normal form that equivalent
-    /// messages share.
-    fn message(&self, msg: &M, permutation: &Permutation) -> M;
-
-    /// Maps each fact to its image under `permutation`. Returns `None` if some fact has no image.
-    fn facts(&self, permutation: &Permutation) -> Option<BTreeMap<Fact, Fact>>;
-}
-
 /// The messages that Byzantine nodes can send.
 #[derive(Clone)]
 pub struct Lies<M> {
@@ -60,6 +46,8 @@ pub struct Lies<M> {
     /// The messages, with their destinations, that are not kept in flight because Byzantine nodes
     /// can send them.
     replacing: BTreeSet<(Loc, M)>,
+    pub(crate) may_replace: bool,
+    pub(crate) may_merge: bool,
 }
 
 impl<M> Lies<M> {
@@ -68,14 +56,21 @@ impl<M> Lies<M> {
     pub fn new(all: Vec<(Lie<M>, BTreeSet<Fact>)>, learns: Arc<Learning<M>>) -> Self {
         let need_facts = all.iter().any(|(_, needs)| !needs.is_empty());
         let replacing = BTreeSet::new();
-        Self { all, learns, need_facts, alike: Arc::default(), replacing }
+        let alike = Arc::default();
+        Self { all, learns, need_facts, alike, replacing, may_replace: true, may_merge: true }
     }
 
-    /// Returns `self` unchanged. A search with Byzantine nodes uses no symmetry, so it needs no
-    /// renaming.
+    /// Makes a search keep each message in flight, even if Byzantine nodes can replay it.
     #[must_use]
-    pub fn renamed_by(self, _renaming: impl Renaming<M> + 'static) -> Self {
-        self
+    pub fn without_replacing(self) -> Self {
+        Self { may_replace: false, ..self }
+    }
+
+    /// Makes a search try each Byzantine message, even if it has no effect on its receiver, or the
+    /// same as another.
+    #[must_use]
+    pub fn without_merging(self) -> Self {
+        Self { may_merge: false, ..self }
     }
 
     /// Lets the Byzantine messages also represent other, equivalent messages. `alike` maps a node
@@ -102,7 +97,9 @@ impl<M> Lies<M> {
         M: Clone,
     {
         let all = indices.into_iter().map(|index| self.all[index].clone()).collect();
-        Self { alike: self.alike.clone(), ..Self::new(all, self.learns.clone()) }
+        let Self { may_replace, may_merge, .. } = *self;
+        let alike = self.alike.clone();
+        Self { alike, may_replace, may_merge, ..Self::new(all, self.learns.clone()) }
     }
 
     /// Returns the empty set, for a system without Byzantine nodes.

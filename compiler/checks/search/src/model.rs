@@ -173,7 +173,7 @@ impl Network {
     }
 
     /// Whether any two steps of a run commute if neither causes the other.
-    pub fn exchanges(self) -> bool {
+    fn exchanges(self) -> bool {
         let is_free = self.links == Links::Unordered && self.duplicate == Self::ANY;
         // With a limit on copies, a message in flight suppresses an equal new message. So it
         // matters when the first message arrives, unless it stays in flight.

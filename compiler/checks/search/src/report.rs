@@ -89,6 +89,8 @@ pub enum Limit {
     /// Every state was visited, but in some run infinitely many steps take no time while messages
     /// wait for time to pass (a Zeno run).
     Standstill,
+    /// A run has a run-time error, but only because the limit on copies has dropped a message.
+    Copies,
     /// A random search found no new state in this many consecutive steps.
     Vain(u64),
     /// A search that stores no states has made this many runs.
@@ -163,6 +165,10 @@ impl fmt::Display for Limit {
             Self::Standstill => f.write_str(
                 "nodes can exchange messages forever without time passing, and in such a run the \
                  search fires no waiting timer",
+            ),
+            Self::Copies => f.write_str(
+                "a run has a run-time error, but it loses a message that exceeds `copies`, and no \
+                 further loss is allowed: raise `--copies`",
             ),
             Self::Vain(steps) => {
                 write!(f, "the search found no new state in {steps} steps in a row")

@@ -46,9 +46,9 @@ impl<M: Ord> InFlight<M> {
                 && other.lossy == flight.lossy
                 && (!stays || other.colours == flight.colours)
         };
-        if !flight.turn.is_request() {
+        if stays && !flight.turn.is_request() {
             // A delivered message that is sent again must be delivered again, so its optional copy
-            // is removed.
+            // is removed. A message on a FIFO link cannot stand in for it, because it has to wait.
             self.0.retain(|(other, _)| other.turn != DeliveryConstraint::Again || !is_same(other));
         }
         let alike = self.0.iter().filter(|(other, _)| is_same(other) && other.turn == flight.turn);

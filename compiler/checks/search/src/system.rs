@@ -296,6 +296,8 @@ impl<P: Process> System<P> {
     /// these messages.
     #[must_use]
     pub fn with_tracking(self, tracking: Tracking<P::Msg>) -> Self {
+        let skips_lies = self.has_lies() && (self.lies.may_replace || self.lies.may_merge);
+        assert!(!skips_lies, "a message without effect on its receiver changes the tracked ones");
         Self { tracking: Some(tracking), ..self }
     }
 
@@ -354,7 +356,8 @@ impl<P: Process> System<P> {
         // If Byzantine messages are limited, they must not replace the messages of honest
         // processes, which would then count against the limit.
         let is_free = self.network.lies == Network::ANY && !self.network.expects;
-        self.lies = Arc::new(if is_free { lies.replacing_flights() } else { lies });
+        let replaces = is_free && lies.may_replace;
+        self.lies = Arc::new(if replaces { lies.replacing_flights() } else { lies });
         if self.lies.need_facts() {
             let initial = self.initial.in_flight();
             let facts = initial.flat_map(|(flight, _)| self.lies.facts_learned_from(&flight.msg));

@@ -4,16 +4,17 @@
 use std::collections::BTreeSet;
 
 use evc_deployment::Deployment;
-use evc_deployment::advice::{self, Advice, Content, Followed, RecordedMessage, StepKind};
+use evc_deployment::advice::{self, Advice, Content, Ending, Followed, RecordedMessage, StepKind};
 use evc_liars::{HonestSignatures, Signature};
 use evc_runtime::sim::{Pending, Step, World};
-use evc_runtime::trace::{Choice, Posted};
+use evc_runtime::trace::{Choice, End, Posted};
 use evc_runtime::{Header, Loc, Process, Schema};
 
+use crate::ending::{EndTest, is_complete};
 use crate::error::Outcome;
 
 /// The progress of a run along an earlier trace that it follows as advice.
-pub(crate) struct Follower<'a> {
+pub(crate) struct Follower<'a, P> {
     advice: &'a Advice,
     deployment: &'a Deployment,
     pub(crate) followed: Followed,
@@ -22,14 +23,16 @@ pub(crate) struct Follower<'a> {
     signatures: HonestSignatures,
     /// The honest signatures that Byzantine nodes can have seen, if there are such nodes.
     known: BTreeSet<Signature>,
+    end_test: EndTest<'a, P>,
 }
 
-impl<'a> Follower<'a> {
+impl<'a, P: Process> Follower<'a, P> {
     /// Creates a follower of `advice` for `world`, which has taken no step yet.
-    pub(crate) fn new<P: Process, S: Schema<Msg = P::Msg>>(
+    pub(crate) fn new<S: Schema<Msg = P::Msg>>(
         advice: &'a Advice,
         deployment: &'a Deployment,
         world: &World<P, S>,
+        end_test: EndTest<'a, P>,
     ) -> Outcome<Self> {
         let schema = world.schema();
         let signatures = HonestSignatures::new(schema, &deployment.liars);
@@ -48,17 +51,18 @@ impl<'a> Follower<'a> {
             }
         }
         let followed = Followed::new(advice);
-        Ok(Self { advice, deployment, followed, advised_beginnings, signatures, known })
+        Ok(Self { advice, deployment, followed, advised_beginnings, signatures, known, end_test })
     }
 
     /// Takes the next step of the advice that is possible in `world`, skipping impossible steps.
     /// Returns `None` if no such step is left.
-    pub(crate) fn step<P: Process, S: Schema<Msg = P::Msg>>(
+    pub(crate) fn step<S: Schema<Msg = P::Msg>>(
         &mut self,
         world: &mut World<P, S>,
     ) -> Option<Step> {
         loop {
             let advised = self.advice.steps.get(self.followed.next_step())?;
+            self.end_test.expect_step(self.followed.next_step() as u64, world);
             let mut step = self.deliver_unadvised_boot(&advised.kind, advised.time_ms, world);
             if step.is_none() {
                 step = self.try_advised_step(&advised.kind, advised.time_ms, world);
@@ -66,14 +70,34 @@ impl<'a> Follower<'a> {
             }
             if let Some(step) = step {
                 self.learn_signatures(&step);
+                self.end_test.record_step(&step, world);
                 return Some(step);
             }
         }
     }
 
+    /// Compares the end of the advice with the run in `world`, and records the result. Returns the
+    /// end of the run if it is complete or has a cycle.
+    pub(crate) fn finish<S: Schema<Msg = P::Msg>>(&mut self, world: &World<P, S>) -> Option<End> {
+        if self.followed.next_step() < self.followed.steps {
+            return None;
+        }
+        let end = match self.advice.end {
+            End::Cycle { first } if !self.followed.has_taken_all_from(first as usize) => {
+                Err(Ending::NoCycle)
+            }
+            End::Unstated if self.advice.has_pending && !is_complete(world, self.deployment) => {
+                Err(Ending::Unstated)
+            }
+            _ => self.end_test.finish(world),
+        };
+        self.followed.ending = end.err().unwrap_or(Ending::Kept);
+        end.ok().filter(|end| end.is_known())
+    }
+
     /// Before the advised step `kind`, delivers a pending boot or restart message to its node, if
     /// only the new specification has that message. A real node handles nothing before it.
-    fn deliver_unadvised_boot<P: Process, S: Schema<Msg = P::Msg>>(
+    fn deliver_unadvised_boot<S: Schema<Msg = P::Msg>>(
         &self,
         kind: &StepKind,
         time_ms: u64,
@@ -99,7 +123,7 @@ impl<'a> Follower<'a> {
     }
 
     /// Takes the advised step `kind` at `time_ms`, if it is possible in `world`.
-    fn try_advised_step<P: Process, S: Schema<Msg = P::Msg>>(
+    fn try_advised_step<S: Schema<Msg = P::Msg>>(
         &self,
         kind: &StepKind,
         time_ms: u64,
@@ -137,7 +161,7 @@ impl<'a> Follower<'a> {
 
     /// Delivers the Byzantine message `lie` from `by`. Returns `None` if it is not a valid message,
     /// or needs a signature that no honest location has made in this run.
-    fn try_byzantine_message<P: Process, S: Schema<Msg = P::Msg>>(
+    fn try_byzantine_message<S: Schema<Msg = P::Msg>>(
         &self,
         by: Loc,
         lie: &Posted,

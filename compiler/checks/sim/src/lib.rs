@@ -17,6 +17,8 @@ mod adversary;
 pub mod attack;
 mod chosen_lies;
 mod crash;
+mod cycle;
+mod ending;
 mod engine;
 mod environment;
 mod error;

@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 
 use evc_config::node::{Config, Initial};
 use evc_runtime::trace::live::{Deployment, is_start, join};
-use evc_runtime::trace::{Entry, Head, Line, Parser, Posted, TraceError, Written};
+use evc_runtime::trace::{End, Entry, Head, Line, Parser, Posted, TraceError, Written};
 use evc_runtime::{Loc, Schema};
 
 use crate::error::{Outcome, SimError, invalid_input_error};
@@ -112,7 +112,7 @@ impl Recorded {
         let Source::Text { text, .. } = &self.source else { panic!("the trace is in memory") };
         let written =
             Written::read(text).map_err(|error| self.source.invalid_trace_error(&error))?;
-        Ok(Written { is_cut: written.is_cut || self.is_live(), ..written })
+        Ok(if self.is_live() { Written { end: End::Cut, ..written } } else { written })
     }
 }
 

@@ -28,6 +28,8 @@ pub struct Settings {
     pub twins: Vec<String>,
     /// The maximum number of arbitrary messages that Byzantine nodes send.
     pub lies: u64,
+    /// Whether a run may have run-time errors. A step with one has no effect.
+    pub allows_faults: bool,
 }
 
 impl Settings {
@@ -52,6 +54,7 @@ impl Default for Settings {
             byzantine: None,
             twins: Vec::new(),
             lies: Self::LIES,
+            allows_faults: false,
         }
     }
 }

@@ -7,10 +7,11 @@ use evc_deployment::advice::{self, Advice, Followed};
 use evc_deployment::history::Journal;
 use evc_deployment::{Deployment, posted_from_message};
 use evc_runtime::sim::{Network, Options, Schedule, Step, World};
-use evc_runtime::trace::{Choice, Happening, Posted, Trace, Written};
+use evc_runtime::trace::{Choice, End, Happening, Posted, Trace, Written};
 use evc_runtime::{Header, Loc, Process, Schema};
 
 use crate::adversary::{Adversary, Scheme};
+use crate::ending::EndTest;
 use crate::error::{Outcome, SimError, invalid_input_error};
 use crate::follower::Follower;
 use crate::injection::Injector;
@@ -20,6 +21,10 @@ use crate::replay::Recorded;
 use crate::seeds::Resources;
 use crate::settings::Settings;
 use crate::{crash, replay};
+
+/// The note for a replay that has the steps of its trace, but not its end.
+const OTHER_END: &str =
+    "the run has the steps of the trace, but cannot end or repeat as the trace says\n";
 
 /// The delivery of one message, in a form that the simulator can replay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,6 +54,9 @@ pub struct Simulation<'a> {
     pub advice: Option<&'a Advice>,
     /// The steps that an attacker has chosen, if there is one.
     pub deliveries: Option<&'a [Delivery]>,
+    /// Whether the cycle of the script or the advice is known to return to its first state. The
+    /// processes of the reference interpreter have their whole history, so they never recur.
+    pub knows_cycle: bool,
     /// The seed of all random choices.
     pub seed: u64,
     /// Whether to record the states of processes.
@@ -131,7 +139,7 @@ impl Simulation<'_> {
         });
         let start = self.initial_world(schema, nodes)?;
         match (self.script, self.deliveries) {
-            (Some(script), _) => self.replay(start.world, script),
+            (Some(script), _) => self.replay(start, script),
             (None, Some(deliveries)) => self.replay_deliveries(start, deliveries),
             (None, None) => self.run_to_completion(start, adversary),
         }
@@ -200,14 +208,15 @@ impl Simulation<'_> {
     /// world `ended`.
     pub fn run_from_chosen_steps<P: Process, S: Schema<Msg = P::Msg>>(
         &self,
-        Start { world, network, .. }: Start<P, S>,
+        Start { world, network, injector, .. }: Start<P, S>,
         ended: &World<P, S>,
         trace: Trace,
     ) -> Outcome<Run> {
         let trace = trace.with_liars(self.deployment.liars.clone());
         let text = trace.to_json_lines();
-        let journal =
-            self.journal_by_replay(world, &Written::read(&text).map_err(invalid_input_error)?)?;
+        let script = Written::read(&text).map_err(invalid_input_error)?;
+        let (journal, end) = self.journal_and_end_by_replay(world, &injector, &script)?;
+        let trace = trace.with_end(end);
         let notes = crash::notes_on_missed_crashes(ended);
         Ok(Run {
             trace,
@@ -223,13 +232,16 @@ impl Simulation<'_> {
     /// Replays a recorded run.
     fn replay<P: Process, S: Schema<Msg = P::Msg>>(
         &self,
-        mut world: World<P, S>,
+        Start { mut world, injector, .. }: Start<P, S>,
         script: &Recorded,
     ) -> Outcome<Run> {
+        let mut end_test = self.end_test_for_replay(script.head.end, &injector);
         let mut recording = Recording::new(self.needs.clone(), self.resources.disk.clone());
         let mut recorder = self.new_recorder(&world);
         let summary = script.for_each_step(|line| {
+            end_test.expect_step(world.steps(), &world);
             let step = world.follow(line)?;
+            end_test.record_step(&step, &world);
             if let Some(recorder) = &mut recorder {
                 recorder.record_step(&step, &world);
             }
@@ -238,16 +250,24 @@ impl Simulation<'_> {
         world.confirm(&summary)?;
         let (trace, spool) = recording.finish(&world)?;
         let trace = trace.with_liars(script.head.liars.clone()).with_posted(script.posted.clone());
-        let is_cut = script.head.is_cut || script.is_live() && self.is_incomplete(&world);
+        let is_cut = script.is_live() && self.is_incomplete(&world);
+        let end = if is_cut { Ok(End::Cut) } else { end_test.finish(&world) };
         Ok(Run {
-            trace: trace.with_cut(is_cut),
+            trace: trace.with_end(end.unwrap_or(End::Cut)),
             spool,
             network: Network::PERFECT,
             journal: recorder.map(|recorder| recorder.journal),
-            notes: String::new(),
+            notes: if end.is_ok() { String::new() } else { OTHER_END.to_owned() },
             is_at_default_limit: false,
             followed: None,
         })
+    }
+
+    /// Returns the test that a replay has the `end` of its trace. All its steps are those of the
+    /// trace, so a configuration with `[verify.forget]` can vouch for the states of a cycle.
+    fn end_test_for_replay<P: Process>(&self, end: End, injector: &Injector) -> EndTest<'_, P> {
+        let trusts_states = self.knows_cycle || !self.deployment.configuration.forget.is_empty();
+        EndTest::new(self.deployment, end, injector.requests.clone(), trusts_states)
     }
 
     /// Builds the run in which the attacker's `deliveries` are performed in order.
@@ -276,7 +296,7 @@ impl Simulation<'_> {
     }
 
     /// Steps the world until nothing is left to do or a limit is reached. If there is advice, its
-    /// steps are taken first.
+    /// steps are taken first, and the run ends as the advice does if it can.
     fn run_to_completion<P: Process, S: Schema<Msg = P::Msg>>(
         &self,
         Start { mut world, network, posted, mut injector }: Start<P, S>,
@@ -285,8 +305,11 @@ impl Simulation<'_> {
         let mut recording = Recording::new(self.needs.clone(), self.resources.disk.clone());
         let mut recorder = self.new_recorder(&world);
         let mut followed = None;
+        let mut advised_end = None;
         if let Some(advice) = self.advice {
-            let mut follower = Follower::new(advice, self.deployment, &world)?;
+            let requests = injector.requests.clone();
+            let end_test = EndTest::new(self.deployment, advice.end, requests, self.knows_cycle);
+            let mut follower = Follower::new(advice, self.deployment, &world, end_test)?;
             while world.steps() < self.settings.steps
                 && let Some(step) = follower.step(&mut world)
             {
@@ -296,13 +319,15 @@ impl Simulation<'_> {
                 recording.push(step, &world)?;
             }
             injector.deduct_past_failures(world.summary());
+            advised_end = follower.finish(&world);
             followed = Some(follower.followed);
         }
         let is_late = |world: &mut World<P, S>| {
             let next_ms = |world: &mut World<P, S>| world.next_ms().unwrap_or(world.now_ms());
             self.settings.duration_ms.is_some_and(|end_ms| next_ms(world) > end_ms)
         };
-        while world.steps() < self.settings.steps
+        while advised_end.is_none()
+            && world.steps() < self.settings.steps
             && (injector.is_restarting() || !is_late(&mut world))
             && let Some(step) = injector.inject_failure(&mut world).or_else(|| match &mut adversary
             {
@@ -318,7 +343,11 @@ impl Simulation<'_> {
         let (trace, spool) = recording.finish(&world)?;
         let is_cut = injector.is_restarting() || self.is_incomplete(&world);
         let liars = self.deployment.liars.clone();
-        let trace = trace.with_liars(liars).with_posted(posted).with_cut(is_cut);
+        let trace = trace.with_liars(liars).with_posted(posted);
+        let trace = match advised_end {
+            Some(end) => trace.with_end(end),
+            None => trace.with_cut(is_cut),
+        };
         let mut notes = crash::notes_on_missed_crashes(&world);
         let steps = world.steps();
         let is_at_default_limit =
@@ -343,19 +372,29 @@ impl Simulation<'_> {
                     .any(|(message, it)| message.is_fair() && can_happen(it))
     }
 
-    /// Replays `script` in `world` and returns the journal of its times and states, or `None` if
-    /// states are not recorded.
-    fn journal_by_replay<P: Process, S: Schema<Msg = P::Msg>>(
+    /// Replays `script` in `world`. Returns the journal of its times and states if states are
+    /// recorded, and its end as far as that is true of the run.
+    fn journal_and_end_by_replay<P: Process, S: Schema<Msg = P::Msg>>(
         &self,
         mut world: World<P, S>,
+        injector: &Injector,
         script: &Written<'_>,
-    ) -> Outcome<Option<Journal>> {
-        let Some(mut recorder) = self.new_recorder(&world) else { return Ok(None) };
-        for line in &script.lines {
-            let step = world.follow(line)?;
-            recorder.record_step(&step, &world);
+    ) -> Outcome<(Option<Journal>, End)> {
+        let mut recorder = self.new_recorder(&world);
+        if recorder.is_none() && !script.end.is_known() {
+            return Ok((None, script.end));
         }
-        Ok(Some(recorder.journal))
+        let mut end_test = self.end_test_for_replay(script.end, injector);
+        for line in &script.lines {
+            end_test.expect_step(world.steps(), &world);
+            let step = world.follow(line)?;
+            end_test.record_step(&step, &world);
+            if let Some(recorder) = &mut recorder {
+                recorder.record_step(&step, &world);
+            }
+        }
+        let journal = recorder.map(|recorder| recorder.journal);
+        Ok((journal, end_test.finish(&world).unwrap_or(End::Cut)))
     }
 
     /// Returns a recorder for the times and states of `world`, or `None` if states are not

@@ -61,7 +61,7 @@ pub struct Survey {
     runs: u64,
     events: u64,
     /// The number of runs with run-time errors.
-    faulty: u64,
+    pub faulty: u64,
     /// The number of runs that a limit of steps or time has ended.
     cut: u64,
     /// The number of runs that the default limit of steps has ended.
@@ -102,8 +102,8 @@ fn claim_name_from_title(title: &str) -> &str {
 
 impl Survey {
     /// Adds `run` and its `verdicts` to the totals, and keeps the run if it is the shortest
-    /// violation so far.
-    fn add_run(&mut self, seed: u64, run: &Run, verdicts: &[Verdict]) {
+    /// violation so far. A run-time error is a violation, unless the simulation `allows_faults`.
+    fn add_run(&mut self, seed: u64, run: &Run, verdicts: &[Verdict], allows_faults: bool) {
         let summary = run.trace.summary();
         self.cut += u64::from(run.trace.is_cut());
         self.at_default_limit += u64::from(run.is_at_default_limit);
@@ -131,7 +131,9 @@ impl Survey {
         let events = summary.events;
         let is_shorter =
             self.worst.as_ref().is_none_or(|worst| (events, seed) < (worst.events, worst.seed));
-        if is_shorter && verdicts.iter().any(|verdict| matches!(verdict, Verdict::Violated(_))) {
+        let is_violation = summary.faults > 0 && !allows_faults
+            || verdicts.iter().any(|verdict| matches!(verdict, Verdict::Violated(_)));
+        if is_shorter && is_violation {
             self.worst = Some(Counterexample { events, seed, trace: run.trace.to_json_lines() });
         }
     }
@@ -301,7 +303,8 @@ pub fn survey(
             let verdicts = claims.as_ref().map(|claims| claims.verdicts(&run)).transpose()?;
             reaching.count_run(&run)?;
             let mut survey = survey.lock().expect(UNPOISONED);
-            survey.add_run(seed, &run, &verdicts.unwrap_or_default());
+            let allows_faults = simulation.settings.allows_faults;
+            survey.add_run(seed, &run, &verdicts.unwrap_or_default(), allows_faults);
             if survey.names.is_empty() {
                 survey.names = claims.iter().flat_map(Claims::titles).collect();
                 survey.assumptions = claims.iter().flat_map(Claims::assumptions).collect();

@@ -8,11 +8,12 @@ use evc_deployment::Deployment;
 use evc_reference::judge::Obstacle;
 use evc_reference::partial::PartialOrder;
 use evc_reference::{Claim, Reference, Run, Verdict};
+use evc_runtime::trace::{End, Trace};
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc};
 
 use crate::error::{Outcome, invalid_input_error};
-use crate::simulation;
+use crate::{cycle, simulation};
 
 /// The claims to check: those of the specification, and the named propositions.
 pub struct Claims {
@@ -58,10 +59,7 @@ impl Claims {
 
     /// Returns whether the specification of `deployment` has any claim, guarantee or refinement.
     pub fn exist_in(deployment: &Deployment) -> bool {
-        let hir = &deployment.analysis.hir;
-        hir.properties.iter().any(|property| property.is_claim())
-            || !hir.guarantees.is_empty()
-            || !hir.refinements.is_empty()
+        deployment.analysis.hir.has_claims()
     }
 
     /// Checks the claims on `run`, and returns them together with their verdicts.
@@ -72,7 +70,30 @@ impl Claims {
 
     /// Checks the claims on `run`, and returns the verdict on each.
     pub fn verdicts(&self, run: &simulation::Run) -> Outcome<Vec<Verdict>> {
-        Ok(self.reference.judge(&self.to_reference_run(run)?, &self.claims))
+        let mut verdicts = self.reference.judge(&self.to_reference_run(&run.trace)?, &self.claims);
+        if let End::Cycle { first } = run.trace.end() {
+            self.judge_cycle(&run.trace, first, &mut verdicts)?;
+        }
+        Ok(verdicts)
+    }
+
+    /// Corrects the `verdicts` on one pass through the cycle of `trace`, which begins at the step
+    /// `first`. A violation stands if a second pass does not undo it. One state of a cycle does not
+    /// show that a convergence holds, so the other claims are judged on a run that goes on.
+    fn judge_cycle(&self, trace: &Trace, first: u64, verdicts: &mut [Verdict]) -> Outcome {
+        let steps = (trace.records().len() + trace.incidents().len()) as u64;
+        let twice = self.to_reference_run(&cycle::with_second_pass(trace, first))?;
+        let prefix = self.to_reference_run(&trace.clone().with_cut(true))?;
+        for (claim, verdict) in self.claims.iter().zip(verdicts) {
+            let judge = |run| self.reference.judge(run, &[*claim]).pop().expect("it has a verdict");
+            let stands = matches!(verdict, Verdict::Violated(_))
+                && (self.reference.is_convergence(*claim)
+                    || matches!(judge(&twice), Verdict::Violated(it) if it.arises_before(steps)));
+            if !stands {
+                *verdict = judge(&prefix);
+            }
+        }
+        Ok(())
     }
 
     /// Checks the claims on `run`, whose events are only known to be in the partial order `order`.
@@ -81,7 +102,7 @@ impl Claims {
         run: &simulation::Run,
         order: Arc<dyn PartialOrder>,
     ) -> Outcome<Verdicts> {
-        let events = self.to_reference_run(run)?.partially_ordered(order);
+        let events = self.to_reference_run(&run.trace)?.partially_ordered(order);
         let verdicts = self.reference.judge(&events, &self.claims);
         Ok(Verdicts { claims: self, verdicts })
     }
@@ -94,11 +115,10 @@ impl Claims {
         }
     }
 
-    /// Converts the trace of `run` to the form that the reference interpreter judges.
-    fn to_reference_run(&self, run: &simulation::Run) -> Outcome<Run> {
-        let events =
-            Run::of(&run.trace).map_err(invalid_input_error)?.among(self.nodes.iter().copied());
-        Ok(events.with_initial_messages(self.first_messages.clone()).with_cut(run.trace.is_cut()))
+    /// Converts `trace` to the form that the reference interpreter judges.
+    fn to_reference_run(&self, trace: &Trace) -> Outcome<Run> {
+        let events = Run::of(trace).map_err(invalid_input_error)?.among(self.nodes.iter().copied());
+        Ok(events.with_initial_messages(self.first_messages.clone()).with_cut(trace.is_cut()))
     }
 
     /// Returns, for each claim, the text that names its assumptions, as [`assumptions_suffix`]

@@ -2,6 +2,7 @@
 
 pub(crate) mod agreement;
 pub(crate) mod built;
+pub(crate) mod copies;
 pub(crate) mod counterexample;
 pub(crate) mod cover;
 pub(crate) mod ends;

@@ -10,6 +10,7 @@
 //! `monitor`, `confirm`, `verdicts`, `analysis`, `rounds`, `mixed` and `plan`.
 //!
 //! `settings` resolves options and configuration into a [`Scope`], which says what verdicts cover.
+//! `shortcuts` lists each argument by which a search skips runs, and decides when it is sound.
 //!
 //! `plan` has the main loop. It runs one `round` after the other, and `findings` turns their
 //! evidence into verdicts. Each kind of round has a module in `rounds`:
@@ -129,11 +130,12 @@ pub use plan::node_steps::searched_steps;
 pub use plan::verify;
 pub use reach::{NoGoal, add_never_claim};
 pub use scope::Scope;
-pub use scope::bounds::{Bounds, ReductionKind, Thresholds};
+pub use scope::bounds::{Bounds, Thresholds};
 pub use scope::fairness::is_due;
 pub use scope::mixing::{Mixing, RunCounts, Share, SingleRun};
 pub use scope::round::Round;
 pub use scope::settings::{Resources, Settings};
+pub use scope::shortcuts::{Feature, Need, Shortcut};
 pub use scope::supervisor::{Meter, Supervisor};
 pub use system::confirmation::Confirmed;
 pub use system::lemmas::{FalseLemma, LemmaJudge, Lemmas};

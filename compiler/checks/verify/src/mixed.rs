@@ -18,6 +18,7 @@
 //! | `features` | coarse descriptions of steps: their branches, and the order among the nodes |
 //! | `corpus` | a prefix of a run for each feature, which later runs resume |
 //! | `guide` | the possible steps of a trace, which all runs resume if there is one |
+//! | `recorded` | the run of that trace itself, with its end |
 //! | `worker` | the processes with monitors for their claims, and the runs of one thread |
 //! | `instrumented` | the claims, and the specification with the observations of their monitors |
 //! | `triage` | a run with an alarm, shortened and then judged by the reference interpreter |
@@ -45,6 +46,7 @@ mod monitors;
 mod policy;
 mod portfolio;
 mod reaching;
+mod recorded;
 mod refutation;
 mod residual_monitor;
 mod runner;

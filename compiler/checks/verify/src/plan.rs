@@ -138,6 +138,7 @@ fn search_once(
             |claim| upgrade.and_then(|upgrade| upgrade.obstacle_to_claim(reference, claim));
         let judged: Vec<Claim> =
             claims.iter().copied().filter(|it| obstacle(*it).is_none()).collect();
+        whole.restrict_shared_shortcuts(&judged);
         let has_lies = !deployment.liars.is_empty() && whole.bounds.network.lies > 0;
         let liars = has_lies.then(|| lies::create_liars(&whole, deployment, &system, &judged));
         let mut plan = Plan::new(whole, liars.transpose()?, &judged)?;
@@ -300,7 +301,7 @@ impl<'a> Plan<'a> {
     /// instances.
     fn restart_rounds(&mut self, reason: Reason) -> Outcome {
         if let Some(liars) = &self.liars {
-            self.whole.bounds.lies = Some(liars.lies());
+            self.whole.set_lies(liars.lies());
         }
         self.instantiated = self.instances.instantiate(&self.whole)?;
         let claims = self.instances.claims();
@@ -689,7 +690,7 @@ impl<'a> Plan<'a> {
     /// Adds the report on growth to the findings, if the system was too large for the limits.
     fn explain_limit(&mut self, meter: &mut dyn Meter) -> Outcome {
         let Conclusion::Cut(limit, _) = self.findings.conclusion() else { return Ok(()) };
-        if !matches!(limit, Limit::Endless | Limit::Standstill) {
+        if !matches!(limit, Limit::Endless | Limit::Standstill | Limit::Copies) {
             let known = self.growth.take();
             self.findings.growth =
                 known.unwrap_or_else(|| growth::describe_growing_parts(&self.whole, meter))?;

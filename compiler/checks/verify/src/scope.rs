@@ -12,7 +12,7 @@ use evc_search::{Delays, Network};
 
 use crate::error::{Conflict, Outcome};
 use crate::upgrade::Upgrade;
-use bounds::{Bounds, ReductionKind};
+use bounds::Bounds;
 
 pub(crate) mod bounds;
 pub(crate) mod budget;
@@ -20,6 +20,7 @@ pub(crate) mod fairness;
 pub(crate) mod mixing;
 pub(crate) mod round;
 pub(crate) mod settings;
+pub(crate) mod shortcuts;
 pub(crate) mod supervisor;
 pub(crate) mod suspicion;
 
@@ -73,6 +74,8 @@ impl Scope {
             return Err(Conflict::UpgradeWithLiars.into());
         }
         self.upgrade = Some(Upgrade::new(old, &mut self.deployment, held)?);
+        // Perhaps only the old version notices restarts, or has deadlines.
+        self.deployment.allow(self.deployment.failures.clone())?;
         self.resolve_restarts();
         Ok(())
     }
@@ -91,15 +94,13 @@ impl Scope {
 
     /// Sets the bounds that depend on the effect of a restart.
     fn resolve_restarts(&mut self) {
-        let given = self.bounds.given;
-        let are_delays = given.recovery == Recovery::Kept && self.restart_is_delay(given);
-        let crashes = if are_delays { 0 } else { self.deployment.environment.crashes.count };
-        self.bounds.given.crash = crashes;
-        self.bounds.network.crash = crashes;
-        if self.notices_restarts() {
-            // A proof holds on any network, but covers restarts only if the searched network has
-            // crashes.
-            self.bounds.reductions.remove(&ReductionKind::Proof);
+        let Deployment { environment, config, .. } = &self.deployment;
+        let mut crashing = config.internal().filter(|node| environment.crashes.includes(*node));
+        let all_keep = crashing.all(|node| environment.kept.contains(&node));
+        let are_delays = all_keep && self.restart_is_delay(self.bounds.given);
+        for network in [&mut self.bounds.given, &mut self.bounds.network] {
+            network.recovery = if all_keep { Recovery::Kept } else { Recovery::Fresh };
+            network.crash = if are_delays { 0 } else { environment.crashes.count };
         }
     }
 }

@@ -13,7 +13,7 @@ pub struct FailureOptions {
     #[arg(long, value_name = "NODES")]
     stops: Option<Selection>,
     /// Crashes after which a node restarts: a number, names as in `w1,w2` for as many crashes among
-    /// these, or `3 of w1,w2`
+    /// these, or `3 of w1,w2` [default: 0; with `volatile` or `restarted`, 1 with `kept` state]
     #[arg(long, value_name = "NODES")]
     crashes: Option<Selection>,
     /// The state with which these nodes restart: `fresh`, their initial state, or `kept`, as with
@@ -28,7 +28,7 @@ pub struct FailureOptions {
     #[arg(long, value_name = "ORDER")]
     links: Option<Links>,
     /// By how many percent the clock of a node may be slower than that of another. It matters for
-    /// actions with `within` [default: 0]
+    /// actions with `within` [default: 1 if there is one, otherwise 0]
     #[arg(long, value_name = "PERCENT", value_parser = percent_parser())]
     drift: Option<u32>,
 }

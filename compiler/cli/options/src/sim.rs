@@ -60,7 +60,7 @@ pub struct Arguments {
     #[arg(long, default_value_t = RunSettings::STEPS)]
     pub steps: u64,
     /// Stop after this many virtual milliseconds
-    #[arg(long, alias = "time", value_name = "MS")]
+    #[arg(long, value_name = "MS")]
     pub duration: Option<u64>,
     /// Make N runs with consecutive seeds from `--seed` on, count the verdicts, and show the
     /// shortest run that violates a property
@@ -82,15 +82,15 @@ pub struct Arguments {
     #[arg(long, value_name = "LEAST..MOST", value_parser = parse_delay)]
     pub delay: Option<Delay>,
     /// The probability that a message is lost, from 0 to 1
-    #[arg(long, alias = "drop", value_name = "P", default_value = "0")]
+    #[arg(long, value_name = "P", default_value = "0")]
     pub drop_rate: Probability,
     /// The probability that a message is duplicated, from 0 to 1
-    #[arg(long, alias = "dup", value_name = "P", default_value = "0")]
+    #[arg(long, value_name = "P", default_value = "0")]
     pub dup_rate: Probability,
     /// Crash a node at a step; repeatable. With +MS it recovers after that many virtual
     /// milliseconds with its initial state, with +MS:kept with the state it had. Traces number
     /// steps; charts number events only
-    #[arg(long, alias = "crash", value_name = "NODE@STEP[+MS]")]
+    #[arg(long, value_name = "NODE@STEP[+MS]")]
     pub crash_at: Vec<String>,
     /// Byzantine nodes, as in `n3,n4`: instead of running their process, they send arbitrary
     /// messages to other nodes. With `--interactive`, they send what its command `lie` says
@@ -141,6 +141,9 @@ pub struct Arguments {
     /// Propositions named with `--check` are still checked
     #[arg(long)]
     pub no_claims: bool,
+    /// Do not fail if a step has a run-time error; such a step has no effect
+    #[arg(long)]
+    pub allow_faults: bool,
     /// Print the trace as JSON Lines instead of a chart
     #[arg(long)]
     pub json: bool,
@@ -233,6 +236,7 @@ impl Arguments {
                 byzantine: self.byzantine.clone(),
                 twins: self.twins.clone(),
                 lies: self.lies,
+                allows_faults: self.allow_faults,
             },
             failures: self.failures.to_failures(),
             network: self.network.clone(),

@@ -10,8 +10,8 @@ use std::path::PathBuf;
 use clap::ValueEnum;
 use evc_api::parts::Part;
 use evc_api::verify::{
-    self, Byzantine, Delays, Keeping, Limits, Mixing, Question, ReductionKind, SearchSettings,
-    Selection, Settings, Share, Strategy, Upgrade,
+    self, Byzantine, Delays, Keeping, Limits, Mixing, Question, SearchSettings, Selection,
+    Settings, Share, Shortcut, Strategy, Upgrade,
 };
 use evc_api::{Error, Failures};
 use evc_search::Network;
@@ -139,12 +139,12 @@ pub struct Arguments {
         conflicts_with_all = ["agree", "reach", "explore", "from"]
     )]
     pub part: Option<Part>,
-    /// Disable all reductions and visit every state
+    /// Take no shortcuts, and visit every state
     #[arg(long)]
     plain: bool,
-    /// Disable one reduction; repeatable
-    #[arg(long, value_name = "REDUCTION")]
-    without: Vec<Shortcut>,
+    /// Do not take these shortcuts, as in `order,symmetry`; repeatable
+    #[arg(long, value_name = "SHORTCUT", value_delimiter = ',')]
+    without: Vec<Optional>,
     /// After the search, check each claim again on N random runs, with a second evaluator
     /// [default: 50]. With `--search mixed`, make N runs [default: 10000, or until `--time`]
     #[arg(long, value_name = "N")]
@@ -235,9 +235,9 @@ enum Search {
     Mixed,
 }
 
-/// A reduction of the search.
+/// A shortcut that can be turned off.
 #[derive(Clone, Copy, Debug, clap::ValueEnum)]
-enum Shortcut {
+enum Optional {
     /// Properties that follow from the local transitions of each process
     Proof,
     /// Process states with the same future behaviour, and messages without effect
@@ -248,17 +248,21 @@ enum Shortcut {
     Symmetry,
     /// States that differ only in having fewer messages in flight
     Saturation,
+    /// Boots of nodes without a process, until a message waits for them
+    Boots,
+    /// Messages in flight that Byzantine nodes can replay
+    Replay,
+    /// Byzantine messages without effect, or with the effect of another
+    Lies,
+    /// Reading `before` as "earlier in the run", instead of following causes
+    Earlier,
 }
 
-impl Shortcut {
-    fn to_reduction_kind(self) -> ReductionKind {
-        match self {
-            Self::Proof => ReductionKind::Proof,
-            Self::Alike => ReductionKind::Alike,
-            Self::Order => ReductionKind::Order,
-            Self::Symmetry => ReductionKind::Symmetry,
-            Self::Saturation => ReductionKind::Saturation,
-        }
+impl Optional {
+    /// Returns whether this value of `--without` names `shortcut`.
+    fn names(self, shortcut: Shortcut) -> bool {
+        let value = self.to_possible_value().expect("no value is hidden");
+        shortcut.name() == Some(value.get_name())
     }
 }
 
@@ -327,6 +331,7 @@ impl Arguments {
     pub fn claim_selection(&self) -> Selection {
         let mut selection = Selection::default();
         selection.only.clone_from(&self.only);
+        selection.is_one_of_several = true;
         selection.has_expectations =
             self.part.is_none() && self.reach.is_none() && !self.agree && self.follow.is_empty();
         selection
@@ -357,11 +362,10 @@ impl Arguments {
                 Promises::Always => Keeping::Always,
                 Promises::Possible => Keeping::Possible,
             }),
-            without: if self.plain {
-                ReductionKind::ALL.into()
-            } else {
-                self.without.iter().map(|shortcut| shortcut.to_reduction_kind()).collect()
-            },
+            without: Shortcut::optional()
+                .into_iter()
+                .filter(|shortcut| self.plain || self.without.iter().any(|it| it.names(*shortcut)))
+                .collect(),
             route: match self.search {
                 Search::Auto | Search::Breadth | Search::Mixed => None,
                 Search::Depth => Some((Strategy::Depth, self.effective_seed())),

@@ -13,7 +13,7 @@ use evc_api::sim::{Game, Liars, Lie, Player};
 use evc_base::count_with_noun;
 use evc_deployment::Remembered;
 use evc_runtime::sim::{Offered, Pending, Recovery, Step, World};
-use evc_runtime::trace::{Cause, Choice, Happening, Incident, Posted, Record, Trace, Written};
+use evc_runtime::trace::{Cause, Choice, End, Happening, Incident, Posted, Record, Trace, Written};
 use evc_runtime::{Loc, Process, Schema};
 
 use crate::failure::{Failure, Outcome, environment_error, write};
@@ -158,16 +158,19 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
     fn build_trace(&self) -> Trace {
         let trace = Trace::new(self.records.clone(), self.now.world.summary());
         // A counterexample to liveness may be complete although messages are in flight.
-        let is_whole = |script: &Written<'_>| {
-            !script.is_cut && self.now.world.steps() == script.lines.len() as u64
+        let is_whole = |script: &&Written<'_>| {
+            script.end != End::Cut && self.now.world.steps() == script.lines.len() as u64
         };
-        let is_complete = self.now.line.and(self.script).is_some_and(is_whole);
-        let is_cut = !is_complete && (self.has_to_go_on)(&self.now.world);
+        let end = match self.now.line.and(self.script).filter(is_whole) {
+            Some(script) => script.end,
+            None if (self.has_to_go_on)(&self.now.world) => End::Cut,
+            None => End::Unstated,
+        };
         trace
             .with_incidents(self.incidents.clone())
             .with_liars(self.liars.map_or(Vec::new(), |liars| liars.locations().to_vec()))
             .with_posted(self.posted.clone())
-            .with_cut(is_cut)
+            .with_end(end)
     }
 
     /// Executes `command`, and returns the text to print.

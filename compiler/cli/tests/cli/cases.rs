@@ -156,8 +156,10 @@ evc_tests::test_each! {
     refined_outputs,
     replay,
     restarts,
+    safe_defaults,
     several_values,
     shared_folder,
+    shortcuts,
     #[ignore = "slow"]
     shortest_runs,
     silent_processes,
@@ -169,6 +171,7 @@ evc_tests::test_each! {
     #[ignore = "slow"]
     symmetry_groups,
     timed_delays,
+    trace_ends,
     undelivered_growth,
     unexplored_states,
     unfair_actions,

@@ -145,7 +145,7 @@ fn the_order_of_members_in_a_trace_means_nothing() {
     let folder = folder("sorted");
     let path = folder.join("trace.jsonl");
     let path = path.to_str().unwrap();
-    let sim = ["sim", SPEC, "--config", crate::CONFIG, "--drop", "0.1", "--json"];
+    let sim = ["sim", SPEC, "--config", crate::CONFIG, "--drop-rate", "0.1", "--json"];
     let written = run(&[&sim[..], &["--trace", path]].concat());
     let lines = fs::read_to_string(path).unwrap();
     let lines = lines.lines().map(|line| sorted(&serde_json::from_str(line).unwrap()) + "\n");

@@ -80,7 +80,17 @@ fn traces_are_what_the_library_makes() {
 
 #[test]
 fn traces_have_the_documented_form() {
-    let harsh = ["--drop", "0.2", "--dup", "0.3", "--crash", "n3@6+9", "--seed", "3", "--json"];
+    let harsh = [
+        "--drop-rate",
+        "0.2",
+        "--dup-rate",
+        "0.3",
+        "--crash-at",
+        "n3@6+9",
+        "--seed",
+        "3",
+        "--json",
+    ];
     let calm = simulated(&["--json"]);
     let harsh = simulated(&harsh);
     let mut keys: BTreeSet<String> = BTreeSet::new();
@@ -166,7 +176,8 @@ fn seeds_reproduce_runs() {
 fn engines_agree() {
     for schedule in ["timed", "random", "fifo"] {
         let run = |engine| {
-            let harsh = ["--drop", "0.1", "--dup", "0.3", "--crash", "n2@8+5", "--seed", "11"];
+            let harsh =
+                ["--drop-rate", "0.1", "--dup-rate", "0.3", "--crash-at", "n2@8+5", "--seed", "11"];
             let more = ["--schedule", schedule, "--json", "--engine", engine];
             simulated(&[&harsh[..], &more].concat())
         };
@@ -177,7 +188,7 @@ fn engines_agree() {
 
 #[test]
 fn runs_are_summed_up() {
-    let harsh = ["--drop", "0.2", "--dup", "0.3", "--crash", "n3@6", "--seed", "3"];
+    let harsh = ["--drop-rate", "0.2", "--dup-rate", "0.3", "--crash-at", "n3@6", "--seed", "3"];
     let shown = simulated(&harsh);
     expect![[r#"
         7 events, 0 outputs, 0 messages pending, 0 run-time errors, 1 message lost, 1 crash
@@ -255,7 +266,8 @@ fn harsh_runs_have_charts() {
     for ending in ["svg", "txt"] {
         let file = folder.join("chart").with_extension(ending);
         let path = file.to_str().expect("a path is text");
-        let harsh = ["--drop", "0.08", "--dup", "0.3", "--crash", "n3@16", "--seed", "7"];
+        let harsh =
+            ["--drop-rate", "0.08", "--dup-rate", "0.3", "--crash-at", "n3@16", "--seed", "7"];
         simulated(&[&harsh[..], &["--chart", path]].concat());
         let chart = fs::read_to_string(&file).expect("the file is written");
         expect_file![format!("../../../../tests/goldens/leader-ring-three-harsh.{ending}")]
@@ -323,7 +335,8 @@ fn engines_may_report_different_faults_of_one_event() {
                 [[messages]]\nto = \"a\"\nheader = \"ask\"\nvalue = \"1\"\n";
     fs::write(&config, text).expect("the folder can be written");
     let path = |path: &std::path::Path| path.to_str().expect("UTF-8").to_owned();
-    let run = output(&["sim", &path(&spec), "--config", &path(&config), "--engine", "all"]);
+    let options = ["--engine", "all", "--allow-faults"];
+    let run = output(&[&["sim", &path(&spec), "--config", &path(&config)], &options[..]].concat());
     assert!(run.contains("3 events, 1 output, 0 messages pending, 1 run-time error"), "{run}");
 }
 

@@ -30,7 +30,7 @@ fn usage_is_status_2() {
         &["elect", SPEC],
         &["check", SPEC, "--verbose"],
         &["run", SPEC],
-        &["sim", SPEC, "--config", CONFIG, "--drop", "1.5"],
+        &["sim", SPEC, "--config", CONFIG, "--drop-rate", "1.5"],
         &["sim", SPEC, "--config", CONFIG, "--seed", "one"],
         &["sim", SPEC, "--config", CONFIG, "--schedule", "unfair"],
         &["dump", SPEC, "--phase", "soul"],
@@ -61,9 +61,9 @@ fn files_are_status_2() {
 #[test]
 fn input_is_status_1() {
     let sim = ["sim", SPEC, "--config", CONFIG];
-    says(1, &[&sim[..], &["--crash", "n1"]].concat(), &["`NODE@STEP`", "`n1`"]);
-    says(1, &[&sim[..], &["--crash", "n9@1"]].concat(), &["`n9`"]);
-    says(1, &[&sim[..], &["--crash", "client@1"]].concat(), &["`client` is external"]);
+    says(1, &[&sim[..], &["--crash-at", "n1"]].concat(), &["`NODE@STEP`", "`n1`"]);
+    says(1, &[&sim[..], &["--crash-at", "n9@1"]].concat(), &["`n9`"]);
+    says(1, &[&sim[..], &["--crash-at", "client@1"]].concat(), &["`client` is external"]);
     let run = ["run", SPEC, "--config", CONFIG];
     says(1, &[&run[..], &["--node", "n9"]].concat(), &["`n9`"]);
     says(1, &[&run[..], &["--until", "elected"]].concat(), &["`elected`", "`leader`"]);

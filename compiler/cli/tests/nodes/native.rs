@@ -328,7 +328,8 @@ fn a_simulated_world_runs_native_processes_as_interpreted_ones() {
         std::fs::copy(&spec, workplace().join("simulated.evml")).expect("a file can be written");
         let crash = format!("{node}@7+20");
         let harsh = |more: &[&'static str]| {
-            let harsh = ["--seed", "3", "--drop", "0.1", "--dup", "0.3", "--crash", &crash];
+            let harsh =
+                ["--seed", "3", "--drop-rate", "0.1", "--dup-rate", "0.3", "--crash-at", &crash];
             [&harsh, more].concat()
         };
         let trace = simulate(&config, &harsh(&["--json", "--trace", "run.jsonl"]));

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use evc_base::join_with_and;
 use evc_config::node::{Config, Initial};
 use evc_runtime::json::{self, Json};
-use evc_runtime::trace::{Choice, Line, Posted, Recovery, Written};
+use evc_runtime::trace::{Choice, End, Line, Posted, Recovery, Written};
 use evc_runtime::{Header, Loc, Schema, Value};
 
 use crate::{Client, Deployment, DeploymentError};
@@ -27,6 +27,12 @@ pub struct Advice {
     pub posted: Vec<Posted>,
     /// The steps, in order.
     pub steps: Vec<AdvisedStep>,
+    /// How the run goes on after these steps.
+    pub end: End,
+    /// Whether messages are in flight after these steps.
+    pub has_pending: bool,
+    /// Whether a step has a run-time error.
+    pub has_faults: bool,
     /// The number of requests that were added to those of the configuration.
     added_requests: usize,
 }
@@ -140,6 +146,23 @@ pub struct Followed {
     pub skipped: Vec<usize>,
     /// The number of requests in the trace that no client of the configuration could have sent.
     pub added_requests: usize,
+    /// Whether the run goes on as that of the trace does.
+    pub ending: Ending,
+}
+
+/// What has become of the end of a followed trace.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ending {
+    /// The run ends as the trace says, or the trace says that it was cut off.
+    Kept,
+    /// The trace is complete, but in the run more has to happen.
+    NotComplete,
+    /// The cycle of the trace is impossible or unfair.
+    NoCycle,
+    /// The steps of the cycle are possible, but do not return to the state in which they began.
+    OtherState,
+    /// More has to happen after the trace, but it does not say how its run goes on.
+    Unstated,
 }
 
 impl Followed {
@@ -151,12 +174,18 @@ impl Followed {
             taken: 0,
             skipped: Vec::new(),
             added_requests: advice.added_requests,
+            ending: Ending::Kept,
         }
     }
 
     /// Returns the index of the first step that is neither taken nor skipped.
     pub fn next_step(&self) -> usize {
         self.taken + self.skipped.len()
+    }
+
+    /// Returns whether all steps from the index `first` on were taken.
+    pub fn has_taken_all_from(&self, first: usize) -> bool {
+        self.next_step() == self.steps && self.skipped.last().is_none_or(|last| *last < first)
     }
 
     /// Records the next step as taken or, unless `is_taken`, as skipped.
@@ -199,11 +228,19 @@ impl Advice {
                 message.content = reader.arrived.get(&message.number).cloned();
             }
         }
+        let summary = Json::parse(trace.summary).expect("the line was read as a summary");
+        let has = |name| {
+            let count = summary.get("summary").and_then(|totals| totals.get(name)?.as_u64());
+            count.is_some_and(|count| count > 0)
+        };
         Ok(Self {
             name: name.to_owned(),
             liars: trace.liars.clone(),
             posted: trace.posted.clone(),
             steps,
+            end: trace.end,
+            has_pending: has("pending"),
+            has_faults: has("faults"),
             added_requests: 0,
         })
     }

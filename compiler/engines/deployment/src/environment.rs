@@ -8,10 +8,22 @@ use std::ops::RangeInclusive;
 
 use evc_config::node::Config;
 use evc_config::node::Initial;
-use evc_config::{Failures, Order, Selection};
+use evc_config::{Failures, Order, Recoveries, Selection};
 use evc_runtime::sim::Recovery;
 use evc_runtime::trace::Posted;
 use evc_runtime::{Loc, Schema};
+
+/// The drift of clocks, in percent, that a specification with deadlines has to tolerate by default.
+pub(crate) const DEFAULT_DRIFT: u32 = 1;
+
+/// Allows one restart, unless `failures` has a number of crashes. By default the node keeps its
+/// durable state, as a node with a data folder does.
+pub(crate) fn allow_default_restart(failures: &mut Failures) {
+    if failures.crashes.is_none() {
+        failures.crashes = Some(Selection { count: 1, nodes: None });
+        failures.recovery.get_or_insert(Recoveries { others_keep: true, nodes: Vec::new() });
+    }
+}
 
 /// The failures that may happen in a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -107,6 +107,8 @@ pub struct Deployment {
     pub values: Vec<Value>,
     /// The failures that may happen.
     pub environment: Environment,
+    /// The failures that the options and the configuration set, without defaults.
+    pub failures: Failures,
     /// The initial messages of the configuration, each with its time if it has one.
     arrivals: Vec<(Initial, Option<Interval>)>,
     clients: Vec<Client<Initial>>,
@@ -177,10 +179,10 @@ impl Deployment {
             times: client.times,
             at: client.at.clone(),
         };
-        Ok(Self {
+        let mut deployment = Self {
             values: nodes::evaluate_parameters(&analysis.hir, &config)?,
-            environment: Environment::new(&configuration.environment, &config)
-                .map_err(DeploymentError::Failures)?,
+            failures: Failures::default(),
+            environment: Environment::default(),
             arrivals: configuration.messages.iter().filter_map(arrival).collect(),
             clients: configuration.clients.iter().map(client).collect(),
             liars: Vec::new(),
@@ -189,15 +191,25 @@ impl Deployment {
             analysis,
             configuration,
             config,
-        })
+        };
+        deployment.allow(Failures::default())?;
+        Ok(deployment)
     }
 
-    /// Allows `failures`, which take precedence over the settings in `[environment]`.
+    /// Allows `failures`, which take precedence over the settings in `[environment]`. Where both
+    /// are silent, the failures for which the specification is written are allowed.
     ///
     /// # Errors
     /// Fails if `failures` names a location that is not a node.
     pub fn allow(&mut self, failures: Failures) -> Result<(), DeploymentError> {
-        let failures = failures.or(&self.configuration.environment);
+        self.failures = failures.or(&self.configuration.environment);
+        let mut failures = self.failures.clone();
+        if self.notices_restarts() {
+            environment::allow_default_restart(&mut failures);
+        }
+        if self.analysis.hir.has_deadlines() {
+            failures.drift.get_or_insert(environment::DEFAULT_DRIFT);
+        }
         let config = self.honest.as_deref().unwrap_or(&self.config);
         self.environment =
             Environment::new(&failures, config).map_err(DeploymentError::Failures)?;

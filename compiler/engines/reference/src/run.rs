@@ -167,7 +167,7 @@ impl Run {
         let Present { crashed: stopped, lives, fresh_starts, .. } = present;
         run.fresh_starts = fresh_starts;
         run.end = End { pending: trace.summary().pending, stopped, lives, ..End::default() };
-        Ok(run)
+        Ok(if trace.end().is_known() { run.ended([]) } else { run })
     }
 
     /// Creates an empty run of a system with the Byzantine nodes `liars`.

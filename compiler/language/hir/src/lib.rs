@@ -106,6 +106,13 @@ impl Hir {
         self.enables.iter().any(|enable| enable.action == action && enable.is_deadline)
     }
 
+    /// Whether there is any guarantee, refinement or property to check. A condition is no claim.
+    pub fn has_claims(&self) -> bool {
+        self.properties.iter().any(Property::is_claim)
+            || !self.guarantees.is_empty()
+            || !self.refinements.is_empty()
+    }
+
     /// Whether any action is a deadline.
     pub fn has_deadlines(&self) -> bool {
         self.enables.iter().any(|enable| enable.is_deadline)

@@ -26,6 +26,9 @@ pub struct Pending {
     /// Whether the message is ordered with the other messages on its link. That is so if it was
     /// sent without a delay, and neither node has crashed since.
     pub linked: bool,
+    /// Whether the receiver has sent the message to itself, and has restarted without its state
+    /// since. The message is then lost instead of delivered.
+    pub is_forgotten: bool,
     /// The arrival time in virtual milliseconds. Only the timed schedule uses it.
     pub due_ms: u64,
     /// The header of the message.
@@ -167,6 +170,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
             to: self.node(flight.to).loc,
             cause: flight.cause,
             linked: flight.linked,
+            is_forgotten: self.is_stale_self_message(flight),
             due_ms: flight.due_ms,
             header: self.schema.header(&flight.msg).clone(),
             value: self.schema.body(&flight.msg),
@@ -318,7 +322,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         }
         self.confirm(written.summary)?;
         let trace = Trace::new(records, self.summary()).with_incidents(incidents);
-        Ok(trace.with_posted(written.posted.clone()).with_cut(written.is_cut))
+        Ok(trace.with_posted(written.posted.clone()).with_end(written.end))
     }
 
     /// Checks that the totals of this run equal `summary`, the last line of a trace.

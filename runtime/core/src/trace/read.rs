@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use super::{Choice, OLDEST_VERSION, PLAIN_VERSION, Posted, Recovery, VERSION};
+use super::{Choice, End, OLDEST_VERSION, PLAIN_VERSION, Posted, Recovery, VERSION};
 use crate::header::Header;
 use crate::json::{Json, JsonError};
 use crate::loc::Loc;
@@ -21,8 +21,8 @@ pub struct Written<'t> {
     pub lines: Vec<Line<'t>>,
     /// The line with the totals.
     pub summary: &'t str,
-    /// Whether the trace says that a limit stopped the run.
-    pub is_cut: bool,
+    /// How the run goes on after the last step.
+    pub end: End,
 }
 
 /// One step of a written trace.
@@ -86,6 +86,8 @@ pub enum TraceError {
     Behind(usize),
     /// The trace does not end with the totals, so it is incomplete.
     Cut,
+    /// The first line has a `cycle` that is not the number of a step.
+    Cycle,
 }
 
 impl fmt::Display for TraceError {
@@ -110,6 +112,7 @@ impl fmt::Display for TraceError {
             }
             Self::Behind(line) => write!(f, "line {line} follows the summary"),
             Self::Cut => f.write_str("this trace was cut off: it does not end with a summary"),
+            Self::Cycle => f.write_str("the `cycle` in line 1 is not the number of a step"),
         }
     }
 }
@@ -134,8 +137,8 @@ impl<'t> Written<'t> {
                 None => {}
             }
         }
-        let Head { liars, is_cut, .. } = parser.finish()?;
-        Ok(Self { liars, posted, lines, summary, is_cut })
+        let Head { liars, end, .. } = parser.finish()?;
+        Ok(Self { liars, posted, lines, summary, end })
     }
 }
 
@@ -146,8 +149,8 @@ pub struct Head {
     pub version: u64,
     /// The Byzantine nodes.
     pub liars: Vec<Loc>,
-    /// Whether a limit has ended the run.
-    pub is_cut: bool,
+    /// How the run goes on after the last step.
+    pub end: End,
 }
 
 /// A line of a trace after the first one.
@@ -167,7 +170,8 @@ pub struct Parser {
     head: Option<Head>,
     /// The number of lines so far.
     lines: usize,
-    has_steps: bool,
+    /// The number of steps so far.
+    steps: u64,
     has_summary: bool,
 }
 
@@ -194,10 +198,10 @@ impl Parser {
         Ok(Some(if json.get("summary").is_some() {
             self.has_summary = true;
             Entry::Summary(text)
-        } else if json.get("posted").is_some() && !self.has_steps {
+        } else if json.get("posted").is_some() && self.steps == 0 {
             Entry::Posted(parse_posted_message(number, &json)?)
         } else {
-            self.has_steps = true;
+            self.steps += 1;
             Entry::Step(parse_step_line(number, version, text, &json)?)
         }))
     }
@@ -213,7 +217,11 @@ impl Parser {
     /// If the trace is incomplete.
     pub fn finish(self) -> Result<Head, TraceError> {
         let head = self.head.ok_or(TraceError::NoTrace)?;
-        if self.has_summary { Ok(head) } else { Err(TraceError::Cut) }
+        match head.end {
+            _ if !self.has_summary => Err(TraceError::Cut),
+            End::Cycle { first } if first >= self.steps => Err(TraceError::Cycle),
+            _ => Ok(head),
+        }
     }
 }
 
@@ -237,7 +245,14 @@ fn parse_head(text: &str) -> Result<Head, TraceError> {
         Some(Json::Array(liars)) => liars.iter().map(liar).collect::<Result<_, _>>()?,
         _ => Vec::new(),
     };
-    Ok(Head { version, liars, is_cut: head.get("cut") == Some(&Json::Bool(true)) })
+    let is_set = |name| head.get(name) == Some(&Json::Bool(true));
+    let end = match head.get("cycle") {
+        Some(first) => End::Cycle { first: first.as_u64().ok_or(TraceError::Cycle)? },
+        None if is_set("complete") => End::Complete,
+        None if is_set("cut") => End::Cut,
+        None => End::Unstated,
+    };
+    Ok(Head { version, liars, end })
 }
 
 /// Parses the posted message in `json`, which is the line `number` of the trace.

@@ -1,8 +1,8 @@
 //! Writes the steps of a trace as JSON.
 
 use super::{
-    ACTIONS_VERSION, Cause, Happening, Incident, PLAIN_VERSION, POSTED_VERSION, Posted, Record,
-    Recovery, SendRecord, Summary, VERSION,
+    ACTIONS_VERSION, Cause, End, Happening, Incident, LIARS_VERSION, PLAIN_VERSION, POSTED_VERSION,
+    Posted, Record, Recovery, SendRecord, Summary, VERSION,
 };
 use crate::header::Header;
 use crate::json;
@@ -10,16 +10,17 @@ use crate::loc::Loc;
 use crate::value::Value;
 
 /// Appends the lines that precede the steps: the version line, and one line for each posted
-/// message. The version depends on whether there are Byzantine nodes, actions or posted messages.
+/// message. The version depends on which of the later features it has.
 pub(super) fn write_head(
     liars: &[Loc],
     posted: &[Posted],
     has_actions: bool,
-    is_cut: bool,
+    end: End,
     out: &mut String,
 ) {
     let version = match (has_actions, posted) {
-        _ if !liars.is_empty() => VERSION,
+        _ if end.is_known() => VERSION,
+        _ if !liars.is_empty() => LIARS_VERSION,
         (true, _) => ACTIONS_VERSION,
         (false, []) => PLAIN_VERSION,
         (false, _) => POSTED_VERSION,
@@ -30,8 +31,11 @@ pub(super) fn write_head(
         out.push_str(",\"liars\":");
         json::write_array(liars, out, |liar, out| json::write_str(liar.name(), out));
     }
-    if is_cut {
-        out.push_str(",\"cut\":true");
+    match end {
+        End::Unstated => {}
+        End::Cut => out.push_str(",\"cut\":true"),
+        End::Complete => out.push_str(",\"complete\":true"),
+        End::Cycle { first } => write_number_field("cycle", first, out),
     }
     out.push_str("}}\n");
     for Posted { to, header, text, signed } in posted {

@@ -55,25 +55,13 @@ use std::cmp::Ordering;
 use evc_runtime::Process;
 
 use crate::ids::{LabelId, NodeState, component_at};
-use crate::model::{Delays, Links, Network};
 use crate::space::collapse::{CollapsedStates, Successors};
 use crate::system::System;
 
-/// Returns the reason why saturation is unsound for `system` with the depth limit `depth_max`, or
-/// `None` if it is sound.
-pub fn obstacle_to_saturation<P: Process>(
-    system: &System<P>,
-    depth_max: Option<u32>,
-) -> Option<&'static str> {
-    let Network { links, delays, expects, .. } = system.network;
-    let obstacles = [
-        (links != Links::Unordered, "links keep their order"),
-        (delays != Delays::Any, "delays are timed"),
-        (expects, "messages have to arrive"),
-        (system.has_lies(), "there are Byzantine nodes"),
-        (depth_max.is_some(), "the search has a depth limit"),
-    ];
-    obstacles.into_iter().find_map(|(applies, reason)| applies.then_some(reason))
+/// Returns whether the two rules are sound for `system` with the depth limit `depth_max`.
+pub(crate) fn allows_saturation<P: Process>(system: &System<P>, depth_max: Option<u32>) -> bool {
+    let network = system.network;
+    !network.waits() && !network.expects && !system.has_lies() && depth_max.is_none()
 }
 
 /// Prunes the successors of the state `row`, which begin at index `start` of `found`, by the two

@@ -14,7 +14,7 @@
 
 use evc_runtime::Process;
 
-use crate::reduce::saturation::obstacle_to_saturation;
+use crate::reduce::saturation::allows_saturation;
 use crate::search::options::Options;
 use crate::space::steps::idle::Drops;
 use crate::system::System;
@@ -46,8 +46,7 @@ impl LateRules {
     /// search.
     fn restricted_to<P: Process>(self, system: &System<P>, options: &Options) -> Self {
         let network = system.network;
-        let saturation =
-            self.saturation && obstacle_to_saturation(system, options.depth_max).is_none();
+        let saturation = self.saturation && allows_saturation(system, options.depth_max);
         // A single process is the whole system, so its states are the states of the search.
         let is_distributed = saturation && system.initial().processes().count() > 1;
         // A fresh restart is not a step of a process, so no test would notice that the process

@@ -113,3 +113,15 @@ fn outputs_are_sent_but_not_in_flight() {
     assert_eq!(taken.sends[0].msg, Say::Leader(7));
     assert_eq!(taken.state.in_flight().count(), 0);
 }
+
+#[test]
+fn a_message_on_an_ordered_link_leaves_the_duplicate_of_an_older_one_in_flight() {
+    let network =
+        Network { links: Links::Fifo, duplicate: Network::ANY, expects: true, ..Network::RELIABLE };
+    let duplicate = Flight { turn: DeliveryConstraint::Again, ..token("b", 0, false) };
+    let linked = Flight { turn: DeliveryConstraint::Link(loc("a")), ..token("b", 0, false) };
+    let mut in_flight = InFlight::new();
+    in_flight.add(duplicate.clone());
+    in_flight.send(linked.clone(), network);
+    assert_eq!(in_flight.deliverable().collect::<Vec<_>>(), [&duplicate, &linked]);
+}

@@ -117,7 +117,8 @@ impl<'a> Attacked<'a> {
             *counts.entry(report.success()).or_default() += 1;
         }
         let worst = reports.iter().max_by_key(|(seed, report)| {
-            (report.success(), report.time_ms, report.steps, Reverse(*seed))
+            let fails = report.faults > 0 && !self.simulation.settings.allows_faults;
+            (fails, report.success(), report.time_ms, report.steps, Reverse(*seed))
         });
         let (worst_seed, _) = worst.expect("there is at least one run");
         Ok(Series { counts, worst_seed: *worst_seed })

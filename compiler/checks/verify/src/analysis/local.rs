@@ -6,11 +6,12 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use evc_search::{BadTransition, Bisimulation, Faults, LocalReachability, Network, Observer};
+use evc_search::{BadTransition, Bisimulation, Faults, LocalReachability, Observer};
 
 use crate::analysis::exploration::{Exploration, Precision};
 use crate::monitor::ClaimMonitor;
-use crate::scope::bounds::{Bounds, ReductionKind};
+use crate::scope::bounds::Bounds;
+use crate::scope::shortcuts::Shortcut;
 use crate::system::occurring::Occurring;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::Task;
@@ -62,14 +63,16 @@ impl Local {
         let mut observer = unmarked.for_local_analysis(exploration.effort.work);
         let reachability = exploration.explore_and_label(precision, &mut observer)?.into();
         let mut local = Self { reachability, monitor: observer };
-        if bounds.reductions.contains(&ReductionKind::Proof) {
-            local.mark_proved_claims(monitor);
+        if bounds.shortcuts.contains(&Shortcut::Proof) {
+            local.mark_proved_claims(bounds, monitor);
         }
         Some(local)
     }
 
     /// Marks the claims that this analysis proves as proved in `monitor`.
-    fn mark_proved_claims(&mut self, monitor: &mut ClaimMonitor) {
+    fn mark_proved_claims(&mut self, bounds: &Bounds, monitor: &mut ClaimMonitor) {
+        // The analysis has the steps of all networks, and on the freest of them steps commute.
+        let may_read_earlier = bounds.shortcuts.contains(&Shortcut::Earlier);
         self.monitor.rebuild_rules();
         let rules = self.monitor.rules();
         // Suppose a transition is bad only while an initial mark is set, and nothing sets that mark
@@ -103,7 +106,7 @@ impl Local {
             let is_safe = !possible.contains(&number) || is_local && !at_one_node.contains(&number);
             let is_proved = is_safe
                 && analysed.obstacle.is_none()
-                && analysed.is_read_exactly(Network::RELIABLE)
+                && analysed.is_read_exactly(may_read_earlier)
                 && !residuals.initial_residuals().iter().any(|first| residuals.is_bad(first))
                 && !residuals.all.iter().any(|residual| residual.recurs);
             if is_proved && !claim.is_proved {
@@ -134,7 +137,7 @@ impl Local {
 /// Returns whether local proofs are enabled and prove all claims of `monitor`. Global invariants
 /// are never proved in this way.
 fn proves_all_claims(bounds: &Bounds, monitor: &ClaimMonitor) -> bool {
-    bounds.reductions.contains(&ReductionKind::Proof)
+    bounds.shortcuts.contains(&Shortcut::Proof)
         && monitor.claims.iter().all(|claim| claim.is_proved)
         && monitor.invariants.all.is_empty()
 }

@@ -7,9 +7,8 @@ use std::rc::Rc;
 use evc_interp::Message;
 use evc_reference::Claim;
 use evc_search::{
-    Ample, Bisimulation, Delays, LabelImages, LateBudget, LateReductions, LateRules, Limit,
-    Network, Observer, Orders, Progress, Reduction, Report, Symmetry, Verdict,
-    obstacle_to_saturation,
+    Ample, Bisimulation, LabelImages, LateBudget, LateReductions, LateRules, Limit, Observer,
+    Orders, Progress, Reduction, Report, Symmetry, Verdict,
 };
 
 use crate::analysis::attempts::{self, Attempt};
@@ -18,13 +17,14 @@ use crate::analysis::local::Local;
 use crate::analysis::symmetry_report;
 use crate::error::{Outcome, other_error};
 use crate::monitor::ClaimMonitor;
-use crate::scope::bounds::{Bounds, ReductionKind};
+use crate::scope::bounds::Bounds;
 use crate::scope::budget::{DISCARDED_PERCENT, symmetry_share};
 use crate::scope::round::{Method, Question, Reason, Round};
+use crate::scope::shortcuts::{Feature, Shortcut};
 use crate::scope::supervisor::Meter;
 use crate::system::occurring::{Gathered, Occurring};
 use crate::system::process::DifferentialProcess;
-use crate::system::task::{Observable, READS_EACH_STATE, Task};
+use crate::system::task::{Observable, Task};
 use crate::verdicts::findings::{Reduced, Remarks};
 
 /// The reason that is reported for missing reductions if no attempt at the local analysis has
@@ -35,7 +35,7 @@ const UNANALYSED: &str = "evc reached a limit while it explored each node in iso
 #[derive(Default)]
 pub(crate) struct Reductions {
     /// The reductions that would be unsound, each with the reason.
-    obstacles: BTreeMap<ReductionKind, &'static str>,
+    obstacles: BTreeMap<Shortcut, &'static str>,
     quotient: Option<Rc<Bisimulation<DifferentialProcess>>>,
     ample: Option<Ample<DifferentialProcess>>,
     /// The values seen by the local analysis that produced `quotient` and `ample`, if the task
@@ -49,6 +49,8 @@ pub(crate) struct Reductions {
     attempt: Option<Attempt>,
     /// The smallest state limit under which a search would still make the successful attempt.
     states_needed: u64,
+    /// The state limit of the searches for a run to a known violation, while they go on.
+    pub(crate) budget: Option<u64>,
 }
 
 /// The result of a search, during which a local analysis `A` may succeed.
@@ -63,35 +65,30 @@ impl Reductions {
     pub(crate) fn choose(task: &Task<'_>, round: &Round, observable: &Observable) -> Self {
         let bounds = &task.bounds;
         let system = &observable.system;
-        let liars = bounds.lies.as_ref().map(|_| "there are Byzantine nodes");
-        let route = bounds.route.map(|_| "the search is not breadth first");
-        // A crash resets a process, so its future depends on more than its equivalence class.
-        // Processes that are equivalent for a refinement can send different values, which Byzantine
-        // nodes could use.
-        let crashes = (bounds.network.crash > 0).then_some("nodes restart");
-        let alike =
-            if round.question == Question::Refinement { crashes.or(liars) } else { crashes };
-        let bound = task.bound.as_ref().map(|_| READS_EACH_STATE);
-        let saturation = bound.or(obstacle_to_saturation(system, bounds.depth_max)).or(route);
-        let obstacles = [
-            (ReductionKind::Alike, alike),
-            (ReductionKind::Order, bound.or(obstacle_to_order(task, round))),
-            (ReductionKind::Symmetry, bound.or(liars).or(route)),
-            (ReductionKind::Saturation, saturation),
-        ];
-        let messages =
-            system.tracks_messages().then_some("the search has to count undelivered messages");
-        let obstacles = obstacles.map(|(kind, reason)| (kind, messages.or(reason)));
-        let wanted = obstacles.into_iter().filter(|(kind, _)| bounds.reductions.contains(kind));
-        let mut reductions = Self {
-            obstacles: wanted.filter_map(|(kind, reason)| Some((kind, reason?))).collect(),
-            ..Self::default()
-        };
+        let is_refinement = round.question == Question::Refinement;
+        let has_invariants = round.claims.iter().any(|it| task.reference.is_global_invariant(*it));
+        let features = task.features(system.network());
+        let has_liars = features.has(Feature::Liars);
+        let features = features
+            .with(Feature::Undelivered, system.tracks_messages())
+            .with(Feature::Refinement, is_refinement)
+            .with(Feature::LiarsInRefinement, is_refinement && has_liars)
+            .with(Feature::GlobalInvariants, has_invariants);
+        let order = if has_liars { Shortcut::Transactions } else { Shortcut::Order };
+        let mut reductions = Self::default();
+        for shortcut in [Shortcut::Alike, order, Shortcut::Symmetry, Shortcut::Saturation] {
+            if bounds.shortcuts.contains(&shortcut)
+                && let Some(feature) = features.obstacle_to(shortcut)
+            {
+                reductions.obstacles.insert(shortcut, feature.reason());
+            }
+        }
         let wanted = LateRules {
-            saturation: reductions.allows(bounds, ReductionKind::Saturation),
-            idle_messages: bounds.reductions.contains(&ReductionKind::Alike),
+            saturation: task.may_take(Shortcut::Saturation, &features),
+            // A search tests that a message stays idle, so it needs only saturation for that.
+            idle_messages: bounds.shortcuts.contains(&Shortcut::Alike),
             // With Byzantine nodes, transactions are used only after the trial round.
-            transactions: bounds.reductions.contains(&ReductionKind::Order) && liars.is_none(),
+            transactions: task.may_take(Shortcut::Transactions, &features) && !has_liars,
         };
         // If a search needs these reductions to end within its state limit, they must start well
         // before that limit.
@@ -103,18 +100,15 @@ impl Reductions {
     }
 
     /// Whether a reduction is enabled and sound.
-    pub(crate) fn allows(&self, bounds: &Bounds, kind: ReductionKind) -> bool {
-        bounds.reductions.contains(&kind) && !self.obstacles.contains_key(&kind)
+    pub(crate) fn allows(&self, bounds: &Bounds, kind: Shortcut) -> bool {
+        bounds.shortcuts.contains(&kind) && !self.obstacles.contains_key(&kind)
     }
 
     /// Returns the allowed reductions that need the local analysis. With Byzantine nodes, `order`
     /// means transactions, which need no analysis.
-    pub(crate) fn kinds_needing_analysis(
-        &self,
-        bounds: &Bounds,
-    ) -> impl Iterator<Item = ReductionKind> {
-        let order = bounds.lies.is_none().then_some(ReductionKind::Order);
-        [ReductionKind::Alike].into_iter().chain(order).filter(|kind| self.allows(bounds, *kind))
+    pub(crate) fn kinds_needing_analysis(&self, bounds: &Bounds) -> impl Iterator<Item = Shortcut> {
+        let order = bounds.lies.is_none().then_some(Shortcut::Order);
+        [Shortcut::Alike].into_iter().chain(order).filter(|kind| self.allows(bounds, *kind))
     }
 
     /// Makes the first attempt at the local analysis. If it fails, schedules a second attempt for
@@ -160,10 +154,10 @@ impl Reductions {
         local: &Local,
         monitor: &ClaimMonitor,
     ) {
-        if self.allows(&task.bounds, ReductionKind::Alike) {
+        if self.allows(&task.bounds, Shortcut::Alike) {
             self.quotient = Some(local.bisimulation_quotient(monitor).into());
         }
-        if self.allows(&task.bounds, ReductionKind::Order) {
+        if self.kinds_needing_analysis(&task.bounds).any(|kind| kind == Shortcut::Order) {
             let visibility = local.monitor.visibility(&monitor.claims);
             self.ample = Ample::new(&local.reachability, self.quotient.clone(), visibility);
         }
@@ -182,7 +176,7 @@ impl Reductions {
         let mut goes_on = limit_checker(bounds, BYTES_MAX, meter);
         let quotient = self.quotient.as_deref();
         let find = || Symmetry::new(&observable.system, quotient, observer, &mut goes_on);
-        let symmetry = self.allows(bounds, ReductionKind::Symmetry).then(find);
+        let symmetry = self.allows(bounds, Shortcut::Symmetry).then(find);
         self.symmetry = symmetry.map(|it| it.with_share(symmetry_share(&bounds.thresholds)));
     }
 
@@ -200,7 +194,7 @@ impl Reductions {
         let bounds = &task.bounds;
         if round.reason == Reason::ManyStates
             && task.has_transactions_with_liars()
-            && self.allows(bounds, ReductionKind::Order)
+            && self.allows(bounds, Shortcut::Transactions)
         {
             let wanted = LateRules { transactions: true, ..LateRules::default() };
             let budget = LateBudget { states_min: 0, discarded_percent: DISCARDED_PERCENT };
@@ -224,7 +218,8 @@ impl Reductions {
             if made.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         };
         let system = &observable.system;
-        let options = round.search_options(bounds);
+        let mut options = round.search_options(bounds);
+        options.states_max = options.states_max.into_iter().chain(self.budget).min();
         let reduction = self.for_method(round.method);
         let report = match round.method {
             Method::Strategy(strategy, seed) => Ok(evc_search::explore_with_strategy(
@@ -242,6 +237,7 @@ impl Reductions {
         // state limit.
         if matches!(report.verdict, Verdict::Incomplete(Limit::States(_)))
             && round.trial.is_none()
+            && self.budget.is_none()
             && !matches!(round.method, Method::Strategy(..))
             && self.symmetry.as_mut().is_some_and(Symmetry::use_largest_group)
         {
@@ -318,34 +314,13 @@ impl Reductions {
         // `Alike` and `Order` each have a late variant, which is subject to different obstacles.
         let late = self.late.as_ref().map(LateReductions::active_rules).unwrap_or_default();
         if late.idle_messages {
-            obstacles.remove(&ReductionKind::Alike);
+            obstacles.remove(&Shortcut::Alike);
         }
         if late.transactions {
-            obstacles.remove(&ReductionKind::Order);
+            obstacles.remove(&Shortcut::Order);
         }
         let needed_by_late = self.late.as_ref().map_or(0, LateReductions::states_needed);
         let states_needed = self.states_needed.max(needed_by_late);
         Reduced { remarks, obstacles, is_unanalysed: self.is_unanalysed, states_needed }
     }
-}
-
-/// Returns the reason why partial-order reduction cannot be used in `round`, if there is one.
-fn obstacle_to_order(task: &Task<'_>, round: &Round) -> Option<&'static str> {
-    let bounds = &task.bounds;
-    let Network { crash, delays, copies, drift, .. } = bounds.network;
-    let has_invariants = round.claims.iter().any(|it| task.reference.is_global_invariant(*it));
-    let obstacles = [
-        (crash > 0, "nodes restart"),
-        (delays == Delays::Timed, "delays are timed"),
-        (drift.is_some(), "deadlines make the order of steps matter"),
-        (copies != u32::MAX, "`copies` makes the order of messages matter"),
-        (bounds.depth_max.is_some(), "the search has a depth limit"),
-        (round.question == Question::Refinement, "a refinement depends on the order of steps"),
-        (has_invariants, "a global invariant has to be checked in every state"),
-    ];
-    let route = bounds.route.map(|_| "the search is not breadth first");
-    route.or_else(|| match bounds.lies {
-        Some(_) => task.obstacle_to_transactions(),
-        None => obstacles.into_iter().find_map(|(applies, reason)| applies.then_some(reason)),
-    })
 }

@@ -7,12 +7,13 @@ use evc_claims::{Form, Refused};
 use evc_deployment::history::Journal;
 use evc_hir::{Fairness, MessageId};
 use evc_interp::Message;
-use evc_reference::judge::{Shown, Violation};
+use evc_reference::judge::Violation;
 use evc_reference::{Claim, Run, Vacuity, Verdict};
 use evc_runtime::Loc;
-use evc_runtime::trace::{Happening, Incident, Summary, Trace};
+use evc_runtime::trace::{self, Happening, Incident, Summary, Trace};
 use evc_search::{Choice, Delays, Network, ViolatingRun};
 
+use crate::confirm::copies::{Unlimited, needs_dropped_copy};
 use crate::confirm::replay::{Replayed, is_needed_later};
 use crate::error::{Outcome, VerifyError, other_error};
 use crate::scope::fairness;
@@ -116,6 +117,8 @@ pub(crate) enum Refuted {
     Zeno,
     /// The run is complete only because the search has merged equal messages.
     Merged,
+    /// The run violates the claim only because the limit on copies has dropped a message.
+    DroppedCopy,
 }
 
 impl From<Refuted> for Refused {
@@ -127,6 +130,7 @@ impl From<Refuted> for Refused {
                  time passes",
             ),
             Refuted::Merged => Self::new(MERGED),
+            Refuted::DroppedCopy => needs_dropped_copy(),
         }
     }
 }
@@ -178,12 +182,39 @@ impl Task<'_> {
             }
         };
         report(Some(self.describe_claim(suspect.claim)));
-        let found = self.replay_and_shorten(suspect, length_max)?;
+        let found = if self.may_add_violations(suspect.network) {
+            self.confirm_without_limit_on_copies(suspect, length_max)?
+        } else {
+            self.replay_and_shorten(suspect, length_max)?
+        };
         if found.is_ok() {
             self.announce_violation(suspect.claim);
         }
         report(None);
         Ok(found)
+    }
+
+    /// Confirms `suspect` on the network that keeps all copies of its messages.
+    fn confirm_without_limit_on_copies(
+        &self,
+        suspect: &Suspect<'_>,
+        length_max: usize,
+    ) -> Outcome<Result<Found, Refused>> {
+        let replayed = self.setup(suspect.network).replay(suspect.choices)?;
+        let is_complete = suspect.end == End::Over;
+        let stopped = self.waiting_nodes(&replayed).into_iter().filter(|_| is_complete).collect();
+        let choices = replayed.choices;
+        let run = ViolatingRun { choices, is_complete, repeated: 0, could_keep: None, stopped };
+        let Some(Unlimited { network, run }) =
+            self.without_limit_on_copies(suspect.network, &run)?
+        else {
+            return Ok(Err(needs_dropped_copy()));
+        };
+        let is_same = run.choices.len() == suspect.choices.len();
+        let is_shortest = suspect.is_shortest && is_same;
+        let unlimited = Suspect { network, choices: &run.choices, is_shortest, ..*suspect };
+        let found = self.replay_and_shorten(&unlimited, length_max)?;
+        Ok(found.map_err(|reason| if is_same { reason } else { needs_dropped_copy() }))
     }
 
     /// Replays `suspect`, has the reference interpreter confirm the violation, and removes
@@ -213,7 +244,7 @@ impl Task<'_> {
             if self.supervisor.is_over() {
                 return Ok(None);
             }
-            let replayed = setup.replay_possible(choices, &[])?;
+            let replayed = setup.replay_possible(choices)?;
             let is_wrong = match claim {
                 Some(_) if end == End::Over && !self.can_end_by_stopping(&replayed) => false,
                 // The reference interpreter treats a run as complete, unless it is marked as cut.
@@ -274,7 +305,11 @@ impl Task<'_> {
         Ok(judged(&trace)?.map(|claim| {
             // Other parts of the claim may be false only because the run is not over.
             let claim = final_violation.or(claim);
-            let trace = with_stops(&trace, &stopped, step_count(&trace)).with_cut(is_cut);
+            let trace = with_stops(&trace, &stopped, step_count(&trace));
+            let trace = match end {
+                End::Over => trace.with_end(trace::End::Complete),
+                End::Any | End::Repeated { .. } => trace.with_cut(is_cut),
+            };
             Found { network, choices, trace, journal, length, end, stopped, claim }
         }))
     }
@@ -339,12 +374,12 @@ impl Task<'_> {
         stopped: &[Loc],
     ) -> Outcome<Option<Found>> {
         let setup = self.setup(network);
-        let mut longer = self.run_of_trace(&setup.replay_possible(judged, &[])?.trace)?;
+        let mut longer = self.run_of_trace(&setup.replay_possible(judged)?.trace)?;
         if self.reference.is_convergence(claim) {
             longer = longer.ended(stopped.iter().copied());
         }
         let Ok(violation) = self.judge_violation(claim, &longer) else { return Ok(None) };
-        let replayed = setup.replay_possible(shown, &[])?;
+        let replayed = setup.replay_possible(shown)?;
         Ok(Some(Found {
             network,
             trace: with_stops(&replayed.trace, stopped, replayed.first_step_of_choice(stop_at))
@@ -373,7 +408,7 @@ impl Task<'_> {
         if merges
             && !self.is_possible_unmerged(
                 violating_run,
-                &self.setup(lossy).replay_possible(&twice, &[])?,
+                &self.setup(lossy).replay_possible(&twice)?,
                 cycle,
             )
         {
@@ -382,10 +417,38 @@ impl Task<'_> {
         self.replay_lasso(claim, violating_run, cycle, lossy)
     }
 
-    /// Replays a run that is possible on `network`, and confirms that it violates `claim`. `again`
-    /// has the choices for a second pass through its cycle. A search does not say which of several
-    /// equal messages arrives, so each is tried in turn.
+    /// Replays a run that is possible on `network`, and confirms that it violates `claim` without a
+    /// limit on copies. `again` has the choices for a second pass through its cycle.
     pub(crate) fn replay_lasso(
+        &self,
+        claim: Claim,
+        violating_run: &ViolatingRun<Message>,
+        again: &[Choice<Message>],
+        network: Network,
+    ) -> Outcome<Result<Found, Refuted>> {
+        if !self.may_add_violations(network) {
+            return self.replay_variants(claim, violating_run, again, network);
+        }
+        let Some(Unlimited { network, run }) =
+            self.without_limit_on_copies(network, violating_run)?
+        else {
+            return Ok(Err(Refuted::DroppedCopy));
+        };
+        if run.choices.len() == violating_run.choices.len() {
+            return self.replay_variants(claim, &run, again, network);
+        }
+        let again = &run.choices[run.choices.len() - run.repeated..];
+        let twice = [&run.choices, again].concat();
+        if self.setup(network).replay_possible(&twice)?.choices.len() < twice.len() {
+            return Ok(Err(Refuted::DroppedCopy));
+        }
+        let found = self.replay_variants(claim, &run, again, network)?;
+        Ok(found.map(|found| Found { length: Length::Any, ..found }).or(Err(Refuted::DroppedCopy)))
+    }
+
+    /// Confirms a run like [`Self::replay_lasso`], on `network` itself. A search does not say which
+    /// of several equal messages arrives, so each is tried in turn.
+    fn replay_variants(
         &self,
         claim: Claim,
         violating_run: &ViolatingRun<Message>,
@@ -398,10 +461,10 @@ impl Task<'_> {
         let mut copies = Vec::new();
         let mut first_reason = None;
         for _ in 0..VARIANTS_MAX {
-            let replayed = setup.replay_with_copies(choices, &copies)?;
+            let replayed = setup.replay_with_copies(choices, again, &copies)?;
             let cycle = replayed.first_step_of_choice(choices.len() - repeated);
             let Replayed { trace, journal, waits, choices: made, .. } = replayed;
-            let longer = setup.replay_with_copies(&twice, &copies)?;
+            let longer = setup.replay_with_copies(&twice, &[], &copies)?;
             let time = |trace: &Trace| trace.records().last().map(|record| record.time_ms);
             let is_timed = network.delays == Delays::Timed && *repeated > 0;
             if is_timed && waits && time(&longer.trace) == time(&trace) {
@@ -423,17 +486,30 @@ impl Task<'_> {
                     self.announce_violation(Some(claim));
                     let could_keep = *could_keep;
                     let first = cycle + stopped.len() as u64;
+                    let (end, end_of_trace) = match *repeated {
+                        0 if *is_complete => (End::Over, trace::End::Complete),
+                        0 => (End::Any, self.end_of_prefix(claim, &trace)?),
+                        steps => {
+                            // The simulator does not repeat an action that has a run-time error.
+                            let has_steps = cycle < step_count(&trace);
+                            let end = End::Repeated { steps, first, could_keep, starved };
+                            (
+                                end,
+                                if has_steps {
+                                    trace::End::Cycle { first }
+                                } else {
+                                    trace::End::Complete
+                                },
+                            )
+                        }
+                    };
                     return Ok(Ok(Found {
                         network,
                         choices: made,
-                        trace: with_stops(&trace, stopped, cycle),
+                        trace: with_stops(&trace, stopped, cycle).with_end(end_of_trace),
                         journal,
                         length: Length::Shortest,
-                        end: match *repeated {
-                            0 if *is_complete => End::Over,
-                            0 => End::Any,
-                            steps => End::Repeated { steps, first, could_keep, starved },
-                        },
+                        end,
                         stopped: stopped.clone(),
                         claim: Some((claim, violation)),
                     }));
@@ -444,6 +520,14 @@ impl Task<'_> {
             copies = next;
         }
         Ok(Err(Refuted::Judged(first_reason.expect("one way was tried"))))
+    }
+
+    /// Returns the end for `trace`, whose run violates `claim` however it goes on. It is a cut if
+    /// more has to happen, and the reference interpreter sees that nothing undoes the violation.
+    fn end_of_prefix(&self, claim: Claim, trace: &Trace) -> Outcome<trace::End> {
+        let prefix = self.run_of_trace(trace)?.with_cut(true);
+        let is_cut = trace.summary().pending > 0 && self.judge_violation(claim, &prefix).is_ok();
+        Ok(if is_cut { trace::End::Cut } else { trace::End::Unstated })
     }
 
     /// Returns a weakly fair action that starves in the cycle of the run, if any. Rejects the run
@@ -511,16 +595,14 @@ impl Task<'_> {
         twice: &Trace,
     ) -> Outcome<Result<Violation, Refused>> {
         let steps = step_count(once);
-        let is_late =
-            |(_, value): &(String, Shown)| matches!(value, Shown::Event(at) if at.step >= steps);
         Ok(self.judge_violation(claim, &self.run_of_trace(twice)?).and_then(|violation| {
-            if violation.variables.iter().any(is_late) {
+            if violation.arises_before(steps) {
+                Ok(violation)
+            } else {
                 Err(Refused::new(
                     "the search found a run that repeats forever, but each repetition fulfils \
                      the obligations of the one before",
                 ))
-            } else {
-                Ok(violation)
             }
         }))
     }

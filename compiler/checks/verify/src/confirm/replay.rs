@@ -75,18 +75,19 @@ impl Setup<'_> {
     /// # Errors
     /// If some of the choices are impossible.
     pub fn replay(&self, choices: &[Choice<Message>]) -> Outcome<Replayed> {
-        self.replay_with_copies(choices, &[])
+        self.replay_with_copies(choices, &[], &[])
     }
 
     /// Replays `choices`, and fails if one is impossible. Wherever equal messages have different
     /// causes, `copies` says which message is meant. Once `copies` is used up, the oldest message
-    /// is taken.
+    /// is taken. The messages that the choices `afterwards` need stay in flight.
     pub(crate) fn replay_with_copies(
         &self,
         choices: &[Choice<Message>],
+        afterwards: &[Choice<Message>],
         copies: &[usize],
     ) -> Outcome<Replayed> {
-        let replayed = self.replay_possible(choices, copies)?;
+        let replayed = self.simulate(choices, afterwards, copies)?;
         match choices.get(replayed.choices.len()) {
             None => Ok(replayed),
             Some(_) => Err(other_error(
@@ -97,9 +98,15 @@ impl Setup<'_> {
     }
 
     /// Replays `choices`, skipping those that are impossible.
-    pub(crate) fn replay_possible(
+    pub(crate) fn replay_possible(&self, choices: &[Choice<Message>]) -> Outcome<Replayed> {
+        self.simulate(choices, &[], &[])
+    }
+
+    /// Replays the possible ones of `choices`, with the arguments of [`Self::replay_with_copies`].
+    fn simulate(
         &self,
         choices: &[Choice<Message>],
+        afterwards: &[Choice<Message>],
         copies: &[usize],
     ) -> Outcome<Replayed> {
         let mut simulation = GuidedSimulation::new(self, copies)?;
@@ -110,9 +117,10 @@ impl Setup<'_> {
         let is_timed = self.network.delays == Delays::Timed;
         let mut made = Vec::new();
         let mut first_steps = Vec::new();
+        let all = [choices, afterwards].concat();
         for (at, choice) in choices.iter().enumerate() {
             let choice = &simulation.unmerged_choice(choice);
-            let Some(first) = simulation.apply_choice(choice, &choices[at + 1..])? else {
+            let Some(first) = simulation.apply_choice(choice, &all[at + 1..])? else {
                 continue;
             };
             made.push(choice.clone());

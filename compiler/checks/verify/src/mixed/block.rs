@@ -19,9 +19,11 @@ use super::refutation::Refutation;
 use super::runner::Alarm;
 use super::triage::Finding;
 use super::worker::{Ended, RunKind, Worker};
+use crate::confirm::copies::needs_dropped_copy;
 use crate::error::Outcome;
 use crate::scope::budget::EXPRESSIONS_OF_RUN_FOR_STATE;
 use crate::scope::mixing::{Mixing, Origin, RunCounts};
+use crate::scope::shortcuts::{Feature, Shortcut};
 use crate::system::task::Task;
 
 /// The budget of the reference interpreter in a block, in evaluated expressions: an initial amount,
@@ -37,6 +39,19 @@ const REPLAY_WORK: u64 = 600;
 /// progress. Checking one run takes as long as making a hundred.
 const LEMMA_RUNS: [usize; 2] = [3, 1];
 const LEMMA_STEPS: usize = 400;
+
+/// One in this many runs of a mixed search is judged with the causes of its events.
+const RUNS_FOR_CAUSES: u64 = 64;
+
+/// Returns whether monitors that read `before` as "earlier" suffice for the run with index
+/// `number`. They can miss a violation, and following causes takes longer than the run. So it is
+/// left to the exhaustive search if there is one, and only a simulation, which reports on every
+/// run, always does it.
+fn may_read_earlier(mixing: &Mixing, number: u64) -> bool {
+    let needs_verdict =
+        mixing.is_simulation() || mixing.is_alone() && number.is_multiple_of(RUNS_FOR_CAUSES);
+    !(needs_verdict && Feature::MixedRuns.excludes(Shortcut::Earlier))
+}
 
 /// A run on which lemmas may be checked.
 struct Candidate {
@@ -130,12 +145,20 @@ impl Block {
                         worker = Worker::new(task, &instrumented.without_monitors(), 0)?;
                         has_first_program = false;
                     }
+                    // The run-time error needs a dropped copy, so the run is none of the scope.
+                    None if task.may_add_violations(mixed_run_network(task)) => {
+                        run.choices.clear();
+                        break;
+                    }
                     None => panic!("the simulator replays each fault of a walk"),
                 }
                 origin = own_origin;
                 run = worker.make_run(seed, headers, without_corpus());
             }
-            block.count_run(&worker, instrumented, &run);
+            let may_read_earlier = may_read_earlier(mixing, number);
+            let (decided, undecided): (Vec<Claim>, Vec<Claim>) = (instrumented.claims.iter())
+                .partition(|claim| worker.monitors.can_decide(**claim, may_read_earlier));
+            block.count_run(&worker, &decided, &run);
             if let Some(reaching) = &mut reaching {
                 reaching.count_run(&run.choices);
             }
@@ -149,7 +172,7 @@ impl Block {
                 candidates.truncate(LEMMA_RUNS[usize::from(is_resumed)]);
             }
             if finding.is_none() {
-                finding = block.judge_unmonitored_claims(&mut worker, instrumented, run)?;
+                finding = block.judge_unmonitored_claims(&mut worker, undecided, run)?;
             }
             block.finding = finding.map(|finding| (origin, finding));
             if block.finding.is_some() {
@@ -198,13 +221,12 @@ impl Block {
 
     /// Adds `run` to the block's counts and work, and records which claims the monitors have
     /// decided on it.
-    fn count_run(&mut self, worker: &Worker<'_>, instrumented: &Instrumented, run: &Ended) {
+    fn count_run(&mut self, worker: &Worker<'_>, decided: &[Claim], run: &Ended) {
         let calm = run.calm_from.is_some();
         self.work += (run.choices.len() as u64 + run.tries) * worker.work_for_message();
         self.counts +=
             RunCounts { runs: 1, steps: run.choices.len() as u64, calm: calm.into(), judged: 0 };
-        for claim in instrumented.claims.iter().filter(|claim| worker.monitors.can_decide(**claim))
-        {
+        for claim in decided {
             if calm || !worker.monitors.is_liveness(*claim) {
                 self.record_judgement(*claim, Judged::Sometimes);
             }
@@ -216,24 +238,32 @@ impl Block {
     fn judge_unmonitored_claims(
         &mut self,
         worker: &mut Worker<'_>,
-        instrumented: &Instrumented,
+        undecided: Vec<Claim>,
         run: Ended,
     ) -> Outcome<Option<Finding>> {
         let task = worker.task;
-        let undecided =
-            instrumented.claims.iter().filter(|claim| !worker.monitors.can_decide(**claim));
         // Only a run with a calm phase is complete, and a convergence claim says nothing about
         // incomplete runs.
         let is_convergence = |claim: Claim| task.reference.is_convergence(claim);
         let applies = |claim: &Claim| run.calm_from.is_some() || !is_convergence(*claim);
-        let claims: Vec<Claim> = undecided.copied().filter(applies).collect();
+        let claims: Vec<Claim> = undecided.into_iter().filter(applies).collect();
         let is_spent = self.judge_work > FIRST_WORK + WORK_FOR_STEP * self.counts.steps;
         if claims.is_empty() || is_spent && !task.bounds.mixing.is_simulation() {
             return Ok(None);
         }
-        let replayed = task.setup(mixed_run_network(task)).replay_possible(&run.choices, &[])?;
+        let replayed = task.setup(mixed_run_network(task)).replay_possible(&run.choices)?;
         let prefix = task.run_of_trace(&replayed.trace)?.with_cut(true);
-        let judgement = task.reference.judge_measured(&prefix, &claims);
+        let mut judgement = task.reference.judge_measured(&prefix, &claims);
+        let is_violated = |verdict: &Verdict| matches!(verdict, Verdict::Violated(_));
+        // A run that has ended also violates a claim that later events could have fulfilled.
+        let judges_end = run.calm_from.is_some()
+            && task.waiting_nodes(&replayed).iter().all(|node| run.stopped.contains(node))
+            && !judgement.verdicts.iter().any(is_violated);
+        if judges_end {
+            self.judge_work += judgement.work;
+            let ended = prefix.with_cut(false).ended(run.stopped.iter().copied());
+            judgement = task.reference.judge_measured(&ended, &claims);
+        }
         self.judge_work += judgement.work + REPLAY_WORK * run.choices.len() as u64;
         self.counts.judged += 1;
         let mut violated = None;
@@ -253,7 +283,12 @@ impl Block {
         }
         let Some(claim) = violated else { return Ok(None) };
         worker.monitors.unpause_monitor(claim);
-        let alarm = if is_convergence(claim) { Alarm::End(claim) } else { Alarm::Violation(claim) };
-        worker.triage_alarm(&Ended { alarm: Some(alarm), ..run })
+        let is_end = judges_end || is_convergence(claim);
+        let alarm = if is_end { Alarm::End(claim) } else { Alarm::Violation(claim) };
+        let finding = worker.triage_alarm(&Ended { alarm: Some(alarm), ..run })?;
+        if finding.is_none() && task.may_add_violations(mixed_run_network(task)) {
+            self.record_judgement(claim, Judged::Failed(needs_dropped_copy().to_string()));
+        }
+        Ok(finding)
     }
 }

@@ -8,11 +8,10 @@ use evc_deployment::advice::{
 };
 use evc_interp::{Message, Messages};
 use evc_runtime::rng::Rng;
-use evc_runtime::trace::Posted;
+use evc_runtime::trace::{End, Posted};
 use evc_runtime::{Loc, Process, Schema};
-use evc_search::{Lie, Pending, System, Transition, Walk, Work};
+use evc_search::{Choice, Lie, Pending, System, Transition, Walk, Work};
 
-use super::monitors::Monitors;
 use super::runner::Operation;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::Task;
@@ -23,6 +22,10 @@ pub(super) struct Guide {
     /// The indices of the nodes that stop for good, as far as the bounds allow that.
     pub(super) stopped: Vec<usize>,
     pub(super) followed: Followed,
+    /// The operations as choices. A message that is forgotten counts as lost.
+    pub(super) choices: Vec<Choice<Message>>,
+    /// The number of choices before the cycle of the advice, if it has one.
+    pub(super) stem: Option<usize>,
 }
 
 /// The part of a guide with which a run begins.
@@ -41,32 +44,40 @@ impl Extent {
 }
 
 impl Guide {
-    /// Builds a guide by following `advice` in a worker's `system`. The `monitors` do not see these
-    /// steps.
+    /// Builds a guide by following `advice` in `system`, whose observations `is_observation`
+    /// recognises.
     pub(super) fn new(
         task: &Task<'_>,
         advice: &Advice,
         system: &System<DifferentialProcess>,
-        monitors: &Monitors,
+        is_observation: &dyn Fn(&Message) -> bool,
     ) -> Self {
         let mut follower = Follower {
             task,
             walk: Walk::new(system),
-            monitors,
+            is_observation,
+            choices: Vec::new(),
             schema: task.plain.schema(),
             operations: Vec::new(),
             later: &advice.steps,
             down: BTreeMap::new(),
         };
         let mut followed = Followed::new(advice);
-        while let Some(step) = follower.later.split_off_first() {
+        let mut stem = None;
+        let depth_max = task.bounds.depth_max.map_or(usize::MAX, |depth| depth as usize);
+        while follower.operations.len() < depth_max
+            && let Some(step) = follower.later.split_off_first()
+        {
+            if advice.end == (End::Cycle { first: followed.next_step() as u64 }) {
+                stem = Some(follower.choices.len());
+            }
             followed.record_step(follower.follow_step(&step.kind).is_some());
         }
         let stops = &task.bounds.stops;
         let stopped = follower.down.keys().filter(|node| stops.includes(**node));
         let stopped = stopped.filter_map(|node| follower.walk.node_index(*node));
         let stopped = stopped.take(stops.count as usize).collect();
-        Self { operations: follower.operations, stopped, followed }
+        Self { operations: follower.operations, stopped, followed, choices: follower.choices, stem }
     }
 
     /// Returns the operations with which a run starts: the whole guide or a random prefix of it,
@@ -115,7 +126,8 @@ type Copies = u32;
 struct Follower<'a> {
     task: &'a Task<'a>,
     walk: Walk<'a, DifferentialProcess, Copies>,
-    monitors: &'a Monitors,
+    is_observation: &'a dyn Fn(&Message) -> bool,
+    choices: Vec<Choice<Message>>,
     schema: Messages,
     operations: Vec<Operation>,
     /// The steps of the advice after the current one.
@@ -218,6 +230,7 @@ impl<'a> Follower<'a> {
         if self.walk.system().network().waits() {
             return self.take_transition(Transition::Lose(index));
         }
+        self.choices.push(self.walk.choice_for(Transition::Lose(index)));
         self.operations.push(Operation::Forget(index));
         self.walk.forget_message(index);
         Some(())
@@ -308,11 +321,11 @@ impl<'a> Follower<'a> {
             return None;
         }
         self.operations.push(Operation::Make(transition));
-        let monitors = self.monitors;
+        self.choices.push(self.walk.choice_for(transition));
         // A run-time error is ignored here: the runs that resume the guide hit it again and report
         // it.
         let _fault = self.walk.take_transition(transition, &mut |_, sends| {
-            sends.retain(|send| !monitors.is_observation(&send.msg));
+            sends.retain(|send| !(self.is_observation)(&send.msg));
         });
         Some(())
     }

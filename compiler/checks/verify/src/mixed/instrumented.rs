@@ -75,11 +75,15 @@ impl Instrumented {
 /// Returns the network for mixed runs. Every run on it is also a run of the scope, and every
 /// complete run is also complete there.
 pub(super) fn mixed_run_network(task: &Task<'_>) -> Network {
-    let given = task.bounds.given;
+    with_limited_repetitions(task.bounds.given)
+}
+
+/// Returns `network` in the form that a single run needs, in which a delivery removes its message.
+pub(super) fn with_limited_repetitions(network: Network) -> Network {
     Network {
-        duplicate: given.duplicate.min(REPETITIONS_MAX),
-        lies: given.lies.min(REPETITIONS_MAX),
+        duplicate: network.duplicate.min(REPETITIONS_MAX),
+        lies: network.lies.min(REPETITIONS_MAX),
         expects: true,
-        ..given
+        ..network
     }
 }

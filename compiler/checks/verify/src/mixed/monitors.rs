@@ -129,12 +129,20 @@ impl Monitor {
         self.follows.then_some(residuals)
     }
 
-    /// Returns whether the monitor detects every prefix of a run that violates the claim.
-    fn is_exact(&self) -> bool {
+    /// Returns whether the monitor detects every prefix of a run that violates the claim, if
+    /// `before` may be read as "earlier in the run" or does not occur.
+    fn is_exact(&self, may_read_earlier: bool) -> bool {
         self.follows
             && match &self.automaton {
                 Kind::Rules(joins, _) => joins.samples.is_empty(),
-                Kind::Residuals(it) => !it.is_sampled() && it.form().reading != Reading::Incomplete,
+                Kind::Residuals(it) => {
+                    let is_read_exactly = match it.form().reading {
+                        Reading::Complete => true,
+                        Reading::Causes | Reading::Effects => may_read_earlier,
+                        Reading::Incomplete => false,
+                    };
+                    is_read_exactly && !it.is_sampled()
+                }
                 Kind::Calls(..) => true,
                 Kind::States(_, predicate, _) => predicate.samples.is_empty(),
                 Kind::Convergence(it) => it.judge.predicate.samples.is_empty(),
@@ -338,9 +346,10 @@ impl Monitors {
         msg.index.is_some_and(|index| index as usize >= self.declared)
     }
 
-    /// Returns whether a monitor detects every prefix of a run that violates `claim`.
-    pub(super) fn can_decide(&self, claim: Claim) -> bool {
-        self.all.iter().any(|monitor| monitor.claim == claim && monitor.is_exact())
+    /// Returns whether a monitor detects every prefix of a run that violates `claim`. With
+    /// `may_read_earlier`, it may miss one in which an earlier event is no cause.
+    pub(super) fn can_decide(&self, claim: Claim, may_read_earlier: bool) -> bool {
+        self.all.iter().any(|monitor| monitor.claim == claim && monitor.is_exact(may_read_earlier))
     }
 
     /// Returns whether the monitor of `claim` has raised an alarm in the current run. Returns

@@ -28,7 +28,7 @@ impl Refutation {
         judge: &LemmaJudge<'_>,
         choices: &[Choice<Message>],
     ) -> Outcome<Option<Self>> {
-        let replayed = task.setup(mixed_run_network(task)).replay_possible(choices, &[])?;
+        let replayed = task.setup(mixed_run_network(task)).replay_possible(choices)?;
         Ok(judge(&replayed.trace).map(|lemma| {
             let last = replayed.trace.records()[..lemma.events].last();
             let is_needed =

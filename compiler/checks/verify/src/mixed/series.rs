@@ -6,10 +6,11 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use evc_deployment::advice::Followed;
+use evc_deployment::advice::{Advice, Followed};
 use evc_interp::Message;
 use evc_liars::Liars;
 use evc_reference::Claim;
+use evc_runtime::trace::End;
 use evc_runtime::value::Msg;
 use evc_search::{Choice, Coverage, Lies, Limit};
 
@@ -18,6 +19,7 @@ use super::corpus::Corpus;
 use super::guide::advised_lies;
 use super::instrumented::{Counted, Instrumented, mixed_run_network};
 use super::policy::Headers;
+use super::recorded::RecordedRun;
 use super::triage::Finding;
 use super::worker::{RunKind, Worker};
 use crate::confirm::counterexample::{Found, Stall, with_stops};
@@ -124,12 +126,11 @@ impl Series {
         }
         let mixing = task.bounds.mixing;
         let sum = Block::default();
-        let followed = worker.guide.take().map(|guide| guide.followed);
         Ok(Self {
             instrumented,
             headers,
             heard,
-            followed,
+            followed: None,
             mixing,
             next: 0,
             ahead: VecDeque::new(),
@@ -209,6 +210,26 @@ impl Series {
             }
             meter.runs(&self.sum.counts);
         }
+        Ok(())
+    }
+
+    /// Makes all runs, and judges the run of `advice` itself. Its end is judged first, because no
+    /// mixed run repeats a given cycle. Its steps are judged last, because monitors shorten a long
+    /// counterexample faster.
+    fn follow(&mut self, task: &Task<'_>, advice: &Advice, meter: &mut dyn Meter) -> Outcome {
+        let claims = self.instrumented.claims.clone();
+        let mut recorded = RecordedRun::new(task, advice)?;
+        let mut found = recorded.find_violation_at_end(&claims)?;
+        if found.is_none() {
+            self.run_within(task, Allowance::UNLIMITED, meter)?;
+        }
+        if found.is_none() && !self.has_counterexample() {
+            found = recorded.find_violation_by_steps(&claims)?;
+        }
+        if let Some(found) = found {
+            self.store_finding(Origin::Corpus, Finding::Violation(found.into()));
+        }
+        self.followed = Some(recorded.followed);
         Ok(())
     }
 
@@ -302,11 +323,14 @@ impl Series {
         let mut worker = Worker::new(task, &self.instrumented, self.mixing.calm_steps)?;
         let run = worker.make_run(self.mixing.seed, &self.headers, RunKind::Independent(None));
         worker.check_evaluation_errors()?;
-        let replayed = task.setup(mixed_run_network(task)).replay_possible(&run.choices, &[])?;
-        let is_complete = run.calm_from.is_some() && task.can_end_by_stopping(&replayed);
+        let replayed = task.setup(mixed_run_network(task)).replay_possible(&run.choices)?;
+        let is_complete = run.calm_from.is_some()
+            && task.waiting_nodes(&replayed).iter().all(|node| run.stopped.contains(node));
         let is_cut = !is_complete && !task.waiting_nodes(&replayed).is_empty();
         let calm_step = replayed.first_step_of_choice(run.calm_from.unwrap_or(usize::MAX));
         let trace = with_stops(&replayed.trace, &run.stopped, calm_step).with_cut(is_cut);
+        let ends_early = is_complete && trace.summary().pending > 0;
+        let trace = if ends_early { trace.with_end(End::Complete) } else { trace };
         Ok(SingleRun { trace, journal: replayed.journal })
     }
 }
@@ -319,13 +343,15 @@ pub(crate) fn check_with_mixed_runs_only(
     claims: &[Claim],
     meter: &mut dyn Meter,
 ) -> Outcome<Findings> {
-    task.bounds.lies = liars.as_ref().map(Liars::lies);
+    if let Some(liars) = &liars {
+        task.set_lies(liars.lies());
+    }
     let mut series = Series::new(task, claims)?;
     for _ in 0..PILOTS_FOR_LIARS {
         let Some(liars) = &mut liars else { break };
         liars.add_observed_messages(&series.heard)?;
         liars.use_all_known_lies();
-        task.bounds.lies = Some(liars.lies_with(&advised_lies(task)));
+        task.set_lies(liars.lies_with(&advised_lies(task)));
         series = Series::new(task, claims)?;
     }
     // The two versions of an upgrade have different handlers, so these are not counted.
@@ -338,14 +364,17 @@ pub(crate) fn check_with_mixed_runs_only(
     } else {
         let usual = (!task.supervisor.has_deadline()).then_some(Mixing::RUNS);
         series.mixing.runs = series.mixing.runs.or(usual);
-        series.run_within(task, Allowance::UNLIMITED, meter)?;
+        match task.advice {
+            Some(advice) => series.follow(task, advice, meter)?,
+            None => series.run_within(task, Allowance::UNLIMITED, meter)?,
+        }
     }
     for claim in claims {
         *findings.status_mut(*claim) = match series.sum.judged.get(claim) {
             Some(Judged::Sometimes) => Status::Covered,
             Some(Judged::Never(why) | Judged::Failed(why)) => Status::NotEvaluated(why.clone()),
-            None if series.sum.counts.runs == 0 => Status::NotEvaluated(NO_RUN.into()),
             None if series.has_counterexample() => Status::Unasked,
+            None if series.sum.counts.runs == 0 => Status::NotEvaluated(NO_RUN.into()),
             None if task.bound.is_some() => Status::NotEvaluated(CUT_RUNS.into()),
             None => Status::NotEvaluated(INCOMPLETE_RUNS.into()),
         };

@@ -29,7 +29,7 @@ const BRIEF_CALM_STEPS: u32 = 1_500;
 
 /// The maximum length of a run that is shortened again with the reference interpreter, after the
 /// monitors. That rarely removes a step, and its time grows with the cube of the length.
-const SHORTENED_AGAIN_MAX: usize = 48;
+pub(super) const SHORTENED_AGAIN_MAX: usize = 48;
 
 /// A run that ends a block: a confirmed alarm, or the refutation of a lemma.
 pub(super) enum Finding {
@@ -130,7 +130,7 @@ impl Worker<'_> {
             Alarm::Fault | Alarm::Violation(_) | Alarm::End(_) => {
                 // After a run-time error in an observed class, the program without that class may
                 // take other steps.
-                let replayed = task.setup(network).replay_possible(&run.choices, &[])?;
+                let replayed = task.setup(network).replay_possible(&run.choices)?;
                 let is_end = matches!(alarm, Alarm::End(_));
                 let is_real = match alarm {
                     Alarm::Fault => replayed.has_fault(),
@@ -180,7 +180,7 @@ impl Worker<'_> {
         let network = mixed_run_network(self.task);
         let cycle = &run.choices[run.choices.len() - steps..];
         let twice = [&run.choices, cycle].concat();
-        let replayed = self.task.setup(network).replay_possible(&twice, &[])?;
+        let replayed = self.task.setup(network).replay_possible(&twice)?;
         let is_over =
             || self.task.waiting_nodes(&replayed).iter().all(|it| run.stopped.contains(it));
         if replayed.choices.len() < twice.len() || steps == 0 && !is_over() {

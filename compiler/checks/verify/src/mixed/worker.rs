@@ -68,7 +68,7 @@ pub(super) struct Worker<'a> {
     /// Whether its processes observe classes, for claims or for the bound.
     observes: bool,
     /// The run that follows the advice of the task, if there is advice.
-    pub(super) guide: Option<Guide>,
+    guide: Option<Guide>,
     schema: Messages,
     /// The headers of the fair actions.
     fair: BTreeSet<Header>,
@@ -123,7 +123,9 @@ impl<'a> Worker<'a> {
             && bounds.depth_max.is_none()
             && task.obstacle_to_liveness().is_none();
         let fair = fairness::fair_action_headers(&reference);
-        let guide = task.advice.map(|advice| Guide::new(task, advice, &system, &monitors));
+        let guide = task
+            .advice
+            .map(|advice| Guide::new(task, advice, &system, &|msg| monitors.is_observation(msg)));
         let has_bound = task.bound.is_some() && instrumented.lowered.is_some();
         Ok(Self {
             observes: has_bound || !monitors.is_empty(),

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use evc_claims::{Automaton, Letter, Observed, Reading, Refused, Seen, Statement, Truth};
 use evc_reference::Claim;
 use evc_runtime::Header;
-use evc_search::{LabelId, Network, Visibility};
+use evc_search::{LabelId, Visibility};
 
 use super::residuals::{Goal, Residuals};
 use crate::error::Outcome;
@@ -252,16 +252,15 @@ impl MonitoredClaim {
         !self.is_proved && open.any(|residual| residual.at_end != Truth::False || residual.recurs)
     }
 
-    /// Returns whether reading `before` as "earlier in the run" finds every violation in the finite
-    /// runs on `network`.
-    pub(crate) fn is_read_exactly(&self, network: Network) -> bool {
+    /// Returns whether a search that reads `before` as "earlier in the run" finds every violation
+    /// in the finite runs. `may_read_earlier` says whether the needs of that shortcut hold.
+    pub(crate) fn is_read_exactly(&self, may_read_earlier: bool) -> bool {
         let automaton = &self.violation.automaton;
         // If steps of two nodes are exchanged, so are their outputs to one location.
-        let exchanges =
-            network.exchanges() && !(automaton.has_outputs() && automaton.form.needs_order);
+        let orders_outputs = automaton.has_outputs() && automaton.form.needs_order;
         match automaton.form.reading {
             Reading::Complete => true,
-            Reading::Causes | Reading::Effects => exchanges,
+            Reading::Causes | Reading::Effects => may_read_earlier && !orders_outputs,
             Reading::Incomplete => false,
         }
     }

@@ -4,7 +4,6 @@ use evc_claims::Refused;
 use evc_reference::Claim;
 
 use crate::error::{Outcome, other_error};
-use crate::scope::bounds::ReductionKind;
 use crate::system::bound::StateBound;
 use crate::system::process::Unhandled;
 use crate::system::task::Task;
@@ -38,8 +37,6 @@ pub(super) fn apply_bound(task: &mut Task<'_>) -> Outcome<Result<(), Refused>> {
     // In the reference interpreter, the condition also reads the events at nodes whose process has
     // halted.
     task.unhandled = Unhandled::Observed;
-    // A proof covers all states, so its report could not name the bound.
-    task.bounds.reductions.remove(&ReductionKind::Proof);
     let observable = match task.system_observing(&[], task.bounds.network)? {
         Ok(observable) => observable,
         Err(reason) => return refusal(&reason),

@@ -16,7 +16,7 @@ use evc_runtime::Value;
 
 use crate::confirm::counterexample::{End, Found, Length};
 use crate::error::Outcome;
-use crate::scope::bounds::ReductionKind;
+use crate::scope::shortcuts::{Feature, Features};
 use crate::system::occurring::{Complete, Gathered, Occurring};
 use crate::system::task::Task;
 use crate::verdicts::findings::{Environment, Findings, Judgement, Status};
@@ -167,12 +167,12 @@ impl Instances {
             }
         }
         let mut task = whole.with_instances(deployment)?;
-        // With symmetry reduction, one value may represent another, which then does not occur.
-        task.bounds.reductions.remove(&ReductionKind::Symmetry);
-        if self.needs_states {
-            // With these reductions, the values would come from the local analysis.
-            task.bounds.reductions.retain(|kind| !ReductionKind::ANALYSED.contains(kind));
-        }
+        // With symmetry, one value may represent another, which then does not occur. With the local
+        // analysis, the values would come from states that no run has.
+        let features = Features::default()
+            .with(Feature::ClassArguments, true)
+            .with(Feature::ArgumentsFromStates, self.needs_states);
+        task.bounds.shortcuts.retain(|shortcut| features.obstacle_to(*shortcut).is_none());
         let keyed = self.claims.iter().filter(|(claim, _)| !self.open.contains(claim));
         task.compared = keyed.flat_map(|(_, arguments)| arguments.compared.clone()).collect();
         Ok(Some(task))

@@ -16,6 +16,7 @@ use crate::error::{Outcome, VerifyError};
 use crate::rounds::refinement::Refinement;
 use crate::scope::budget::{OTHER_PLACES, STATES_FOR_TRIED_LIE};
 use crate::scope::round::Reason;
+use crate::scope::shortcuts::Shortcut;
 use crate::scope::supervisor::Meter;
 use crate::system::task::Task;
 use crate::verdicts::findings::Conclusion;
@@ -29,8 +30,8 @@ pub(super) struct NewLies {
     honest_runs: usize,
 }
 
-/// Creates the Byzantine nodes of `deployment`. They are given the observations of `claims`, so
-/// that they can tell which messages differ.
+/// Creates the Byzantine nodes of `deployment`. They are given the observations of `claims` and of
+/// the bound, so that they can tell which messages differ.
 pub(super) fn create_liars<'a>(
     task: &Task<'_>,
     deployment: &'a Deployment,
@@ -46,8 +47,10 @@ pub(super) fn create_liars<'a>(
             Some(Automaton::of_violation(&task.reference, *claim).ok()?.observed.to_vec())
         }
     });
-    let classes: Option<Vec<_>> = classes.collect();
+    let of_bound = Some(task.observed_by_bound().to_vec());
+    let classes: Option<Vec<_>> = classes.chain([of_bound]).collect();
     let observed = classes
+        .filter(|_| task.bounds.shortcuts.contains(&Shortcut::Lies))
         .and_then(|all| task.lowerings.get_or_lower(&deployment.analysis, &all.concat()).ok());
     Ok(Liars::new(deployment, system, observed.as_deref(), task.bounds.bodies)?)
 }

@@ -187,7 +187,10 @@ impl JudgedRun {
                     let Ok(found) = task.confirm_suspect(&suspect)? else {
                         let reason =
                             "a random run seems to violate it, but evc cannot confirm that";
-                        entry.status = Status::NotEvaluated(reason.into());
+                        // A search that has met the same run knows the reason.
+                        if !matches!(status, Status::NotEvaluated(_)) {
+                            entry.status = Status::NotEvaluated(reason.into());
+                        }
                         continue;
                     };
                     findings.found = Some(found);

@@ -27,8 +27,8 @@ use crate::analysis::exploration::Exploration;
 use crate::analysis::reductions::{Reductions, Searching};
 use crate::confirm::counterexample::{End, Suspect};
 use crate::error::Outcome;
-use crate::scope::bounds::ReductionKind;
 use crate::scope::round::{Reason, Round};
+use crate::scope::shortcuts::Shortcut;
 use crate::scope::supervisor::Meter;
 use crate::system::observations::Observations;
 use crate::system::observed_fault::has_fault_report;
@@ -241,7 +241,7 @@ impl Refinement {
                             refined_states = automaton.state_count() as u64;
                             // Without merging, each state of a system that forgets something would
                             // be paired with many equivalent states of the refined specification.
-                            let merges = task.bounds.reductions.contains(&ReductionKind::Alike);
+                            let merges = task.bounds.shortcuts.contains(&Shortcut::Alike);
                             let automaton = if merges { automaton.minimised() } else { automaton };
                             steps.rules = Monitor::for_refinement(automaton);
                             steps.rules.await_step(true);
@@ -259,7 +259,7 @@ impl Refinement {
         };
         let mut reductions = Reductions::choose(task, round, &observable);
         // A single process is the whole system, so its analysis would repeat the search.
-        let is_wanted = reductions.allows(&task.bounds, ReductionKind::Alike)
+        let is_wanted = reductions.allows(&task.bounds, Shortcut::Alike)
             && task.deployment.config.internal().nth(1).is_some();
         let analyse = |it: &mut Exploration<'_>| Analysis::new(task, claim, &observable, it);
         let analysis = is_wanted.then(|| {

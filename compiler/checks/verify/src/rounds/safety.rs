@@ -19,8 +19,9 @@ use crate::analysis::reductions::{Reductions, Searching};
 use crate::confirm::counterexample::{End, Found, Length, Suspect};
 use crate::error::{Outcome, other_error};
 use crate::monitor::{ClaimMonitor, Goal};
-use crate::scope::bounds::ReductionKind;
+use crate::scope::budget;
 use crate::scope::round::{Method, Question, Reason, Round};
+use crate::scope::shortcuts::Shortcut;
 use crate::scope::supervisor::Meter;
 use crate::system::occurring::Gathered;
 use crate::system::task::{Observable, Task};
@@ -85,7 +86,7 @@ impl Safety {
             ClaimMonitor::new(task, &round.claims, Goal::BadPrefix, bounds.network)?
         };
         let mut reductions = Reductions::choose(task, round, &observable);
-        let proves = bounds.reductions.contains(&ReductionKind::Proof);
+        let proves = bounds.shortcuts.contains(&Shortcut::Proof);
         let is_wanted =
             !is_liveness && (proves || reductions.kinds_needing_analysis(bounds).next().is_some());
         let unused = monitor.clone();
@@ -205,11 +206,21 @@ impl Safety {
                 | Verdict::Violated(Counterexample { is_shortest: false, .. }),
                 Method::Reduced,
             ) if !self.reductions.has_transactions_with_liars() => {
+                self.reductions.budget = Some(budget::states_for_run(report.coverage.states));
                 self.keep_pending(task, report);
                 return Ok(Ending::Again(Reason::Shorter));
             }
             _ => self.merge_pending_report(report)?,
         };
+        // Without any run, the two searches for one take turns, with a budget that grows.
+        if let Some(states) = self.reductions.budget.take()
+            && matches!(report.verdict, Verdict::Unshown(_, Limit::States(max)) if max == states)
+        {
+            let is_turn_over = round.method != Method::AllOrders;
+            self.reductions.budget = Some(if is_turn_over { 4 * states } else { states });
+            self.keep_pending(task, report);
+            return Ok(Ending::Again(if is_turn_over { Reason::Shorter } else { Reason::AnyRun }));
+        }
         let is_last = matches!(round.method, Method::Strategy(..)) || round.trial.is_some();
         if matches!(report.verdict, Verdict::Unshown(..)) && !is_last && !task.supervisor.is_over()
         {
@@ -268,7 +279,7 @@ impl Safety {
             (Verdict::Verified, _) => return Err(other_error(evc_search::Unrepeatable)),
             (
                 Verdict::Incomplete(limit) | Verdict::Unshown(_, limit),
-                Verdict::Unshown(violation, Limit::Reduced),
+                Verdict::Unshown(violation, Limit::Reduced | Limit::States(_)),
             ) => Verdict::Unshown(violation, limit),
             (_, known) => known,
         };
@@ -342,8 +353,12 @@ impl Safety {
         let found = match confirmed {
             Ok(found) => found,
             Err(reason) => {
+                // A run-time error is refuted only if it needs a dropped copy.
+                let Some(claim) = claim else {
+                    return self.final_result(task, coverage, Some(Limit::Copies), None);
+                };
                 // The search may have mistaken an earlier event for a cause.
-                self.monitor.give_up_claim(claim.expect("only claims are refuted"), &reason);
+                self.monitor.give_up_claim(claim, &reason);
                 // The next search ignores the claim, so it shows nothing about shorter runs.
                 if let Some(found) = &mut self.nearest {
                     found.length = Length::Any;

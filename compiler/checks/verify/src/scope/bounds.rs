@@ -7,6 +7,7 @@ use evc_interp::Message;
 use evc_search::{Disk, Faults, Keeping, Lies, Links, Network, Options, Stops, Strategy};
 
 use crate::scope::mixing::Mixing;
+use crate::scope::shortcuts::Shortcut;
 
 /// The environment that a search explores, and its limits.
 #[derive(Clone, Debug)]
@@ -38,8 +39,8 @@ pub struct Bounds {
     pub threads: usize,
     /// How steps that fail at run time are judged.
     pub faults: Faults,
-    /// The reductions that the search may use.
-    pub reductions: BTreeSet<ReductionKind>,
+    /// The shortcuts that a search may take if their needs hold.
+    pub shortcuts: BTreeSet<Shortcut>,
     /// The maximum number of lost messages in runs that must fulfil liveness properties.
     pub drop: u32,
     /// The nodes that may stop for good in runs that must fulfil liveness properties.
@@ -126,30 +127,4 @@ pub struct Thresholds {
     pub refinement_steps: u64,
     /// The number of visited states at which a search begins again with saturation.
     pub saturation_states: u64,
-}
-
-/// The reductions by which a search avoids visiting every state.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum ReductionKind {
-    /// Proving claims for each process in isolation, whatever messages arrive.
-    Proof,
-    /// Merging processes with the same future behaviour, and ignoring messages without further
-    /// effect.
-    Alike,
-    /// Partial-order reduction, for messages whose order does not matter. With Byzantine nodes, it
-    /// combines steps into transactions.
-    Order,
-    /// Interchangeable locations.
-    Symmetry,
-    /// Saturation: a state with more messages in flight stands for one with fewer.
-    Saturation,
-}
-
-impl ReductionKind {
-    /// The reductions that need the local analysis.
-    pub(crate) const ANALYSED: [Self; 3] = [Self::Proof, Self::Alike, Self::Order];
-
-    /// All reductions.
-    pub const ALL: [Self; 5] =
-        [Self::Proof, Self::Alike, Self::Order, Self::Symmetry, Self::Saturation];
 }

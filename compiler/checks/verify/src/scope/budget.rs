@@ -194,3 +194,9 @@ pub(crate) const RANDOM_RUNS: u64 = 50_000;
 /// The work for the random runs that try to satisfy the ignored hypotheses of a claim. If no run
 /// does, the claim has no verdict.
 pub(crate) const HYPOTHESES: u64 = 500_000;
+
+/// Returns the state limit of the search for a shortest run to a violation that a reduced search
+/// has found after `states` states. Without reductions, there may be vastly more states before it.
+pub(crate) fn states_for_run(states: u64) -> u64 {
+    states.saturating_mul(20).max(50_000)
+}

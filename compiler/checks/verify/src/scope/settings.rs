@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use evc_config::{Byzantine, Failures, Limits, Verify};
+use evc_config::{Byzantine, Failures, Limits, Selection, Verify};
 use evc_deployment::{Deployment, Quota};
 use evc_liars::BODIES;
 use evc_runtime::sim::Recovery;
@@ -14,9 +14,10 @@ use evc_search::{Delays, Disk, Faults, Keeping, Links, Network, Stops, Strategy}
 
 use crate::error::{Conflict, Outcome};
 use crate::scope::Scope;
-use crate::scope::bounds::{Bounds, ReductionKind};
+use crate::scope::bounds::Bounds;
 use crate::scope::budget::THRESHOLDS;
 use crate::scope::mixing::Mixing;
+use crate::scope::shortcuts::Shortcut;
 
 /// How often Byzantine nodes may receive new values from each source.
 const NEW_LIES: usize = 3;
@@ -57,8 +58,8 @@ pub struct Settings {
     pub allows_faults: bool,
     /// When liveness properties count as fulfilled.
     pub keeping: Option<Keeping>,
-    /// The reductions that searches must not use.
-    pub without: BTreeSet<ReductionKind>,
+    /// The shortcuts that searches must not take.
+    pub without: BTreeSet<Shortcut>,
     /// The order of the search with the seed of its random choices; `None` for breadth first.
     pub route: Option<(Strategy, u64)>,
     /// The mixed runs.
@@ -86,7 +87,12 @@ impl Settings {
     /// If the settings name a location that is not a node, or exclude each other.
     pub fn resolve(self, mut deployment: Deployment, resources: Resources<'_>) -> Outcome<Scope> {
         let settings = self.with_defaults_from(&deployment.configuration.verify);
-        deployment.allow(settings.failures.clone())?;
+        let mut failures = settings.failures.clone().or(&deployment.configuration.environment);
+        if settings.delays == Some(Delays::Timed) {
+            // A timed search cannot have the default restart. Its report says so.
+            failures.crashes.get_or_insert(Selection { count: 0, nodes: None });
+        }
+        deployment.allow(failures)?;
         let liars = match &settings.byzantine {
             Some(byzantine) => deployment.liars_of(byzantine)?,
             None => vec![Vec::new()],
@@ -138,7 +144,7 @@ impl Settings {
             seconds_max: limits.seconds,
             disk,
             threads,
-            reductions: &BTreeSet::from(ReductionKind::ALL) - &settings.without,
+            shortcuts: &BTreeSet::from(Shortcut::ALL) - &settings.without,
             route: settings.route,
             mixing: settings.mixing,
             runs: settings.runs.unwrap_or(RUNS),
@@ -164,13 +170,11 @@ impl Settings {
         let failures = &deployment.environment;
         let links = if failures.is_ordered { Links::Fifo } else { Links::Unordered };
         let delays = self.delays.unwrap_or(Delays::Any);
-        let mut crashing =
-            deployment.config.internal().filter(|node| failures.crashes.includes(*node));
-        let all_keep = crashing.all(|node| failures.kept.contains(&node));
         Network {
             links,
             delays,
-            recovery: if all_keep { Recovery::Kept } else { Recovery::Fresh },
+            // `Scope::resolve_restarts` decides what a crash does.
+            recovery: Recovery::Fresh,
             drop: failures.drop,
             duplicate: failures.dup,
             crash: failures.crashes.count,

@@ -16,14 +16,15 @@ use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc, Schema};
 use evc_search::{
-    Blind, Choice, Keeping, Lies, Limit, LivenessCheck, Network, Observer, Progress, System,
+    Blind, Choice, Faults, Keeping, Lies, Limit, LivenessCheck, Network, Observer, Progress, System,
 };
 use evc_spec::Analysis;
 
 use crate::error::{Outcome, VerifyError, other_error};
 use crate::scope::Scope;
-use crate::scope::bounds::{Bounds, ReductionKind};
+use crate::scope::bounds::Bounds;
 use crate::scope::fairness;
+use crate::scope::shortcuts::{Feature, Features, Shortcut};
 use crate::scope::supervisor::{Meter, Supervisor};
 use crate::scope::suspicion::Suspicion;
 use crate::system::bound::StateBound;
@@ -45,9 +46,6 @@ const CUT_SHORT: &str =
 /// Why liveness properties cannot be judged with a bound and `--promises possible`.
 const BEYOND_THE_BOUND: &str =
     "`--promises possible` needs a run that fulfils the claim, but the bound may exclude that run";
-
-/// Why most reductions are unsound with a bound.
-pub(crate) const READS_EACH_STATE: &str = "the bound has to be checked in every state";
 
 /// The supervisor of a verification, and the engines that step its processes.
 #[derive(Clone, Copy)]
@@ -117,6 +115,8 @@ pub(crate) struct Observable {
     pub(crate) observations: Observations,
     /// The steps that the processes have taken.
     pub(crate) step_log: Arc<StepLog>,
+    /// Whether a search of this system may read `before` as "earlier in the run".
+    pub(crate) may_read_earlier: bool,
     /// The comparison of generated Rust with the interpreter.
     pair: Option<Arc<EnginePair>>,
     filter: Option<Arc<MessageFilter>>,
@@ -198,7 +198,8 @@ impl<'a> Task<'a> {
         Ok(Lowered { system, observed })
     }
 
-    fn observed_by_bound(&self) -> &[Observed] {
+    /// Returns the classes that the bound reads.
+    pub(crate) fn observed_by_bound(&self) -> &[Observed] {
         self.bound.as_ref().map_or(&[], StateBound::observed_classes)
     }
 
@@ -292,7 +293,10 @@ impl<'a> Task<'a> {
         let setup = Setup { program: &program, upgrade, ..self.setup(network) };
         let classifier = (!observed.is_empty()).then_some(&observations.classifier);
         let (system, filter) = setup.build_system(generated.as_ref())?;
-        let mut system = self.restrict_to_bound(system.with_vacant(vacant), lowered);
+        let features = self.features(network);
+        let postpones_boots = self.may_take(Shortcut::Boots, &features);
+        let system = if postpones_boots { system.with_vacant(vacant) } else { system };
+        let mut system = self.restrict_to_bound(system, lowered);
         system.update_initial_processes(|loc, process| {
             process.start_recording(loc, &step_log, classifier)
         });
@@ -300,7 +304,9 @@ impl<'a> Task<'a> {
         self.recordings.add(Recording { step_log: Arc::clone(&step_log), programs });
         let pair = generated.map(|(_, pair)| pair);
         let bound = self.bound.clone();
-        let mut observable = Observable { system, observations, step_log, pair, filter, bound };
+        let may_read_earlier = self.may_take(Shortcut::Earlier, &features);
+        let mut observable =
+            Observable { system, observations, step_log, may_read_earlier, pair, filter, bound };
         self.track_undelivered(&mut observable, std::iter::empty())?;
         Ok(observable)
     }
@@ -506,6 +512,31 @@ impl<'a> Task<'a> {
         !self.deployment.configuration.forget.is_empty()
     }
 
+    /// Makes `lies` the messages that Byzantine nodes send, with the shortcuts that the task
+    /// allows.
+    pub(crate) fn set_lies(&mut self, mut lies: Lies<Message>) {
+        if !self.bounds.shortcuts.contains(&Shortcut::Replay) {
+            lies = lies.without_replacing();
+        }
+        if !self.bounds.shortcuts.contains(&Shortcut::Lies) {
+            lies = lies.without_merging();
+        }
+        self.bounds.lies = Some(lies.into());
+    }
+
+    /// Turns off the shortcuts that all rounds for `claims` share, if a feature of any round
+    /// excludes them. Each round decides on the other shortcuts.
+    pub(crate) fn restrict_shared_shortcuts(&mut self, claims: &[Claim]) {
+        let reads_undelivered = claims.iter().any(|claim| self.reads_undelivered(*claim));
+        let features =
+            self.features(self.bounds.network).with(Feature::Undelivered, reads_undelivered);
+        for shortcut in [Shortcut::Proof, Shortcut::Replay, Shortcut::Lies] {
+            if features.obstacle_to(shortcut).is_some() {
+                self.bounds.shortcuts.remove(&shortcut);
+            }
+        }
+    }
+
     /// Picks `count` random Byzantine messages, or returns `None` if there are none.
     pub(crate) fn sample_lies(&self, count: usize, rng: &mut Rng) -> Option<Lies<Message>> {
         let lies = self.bounds.lies.as_deref().filter(|lies| !lies.all().is_empty())?;
@@ -534,25 +565,26 @@ impl<'a> Task<'a> {
             && lies.all(|(_, needs)| network.lies == Network::ANY && needs.is_empty())
     }
 
+    /// Returns the features that all searches of this task have on `network`.
+    pub(crate) fn features(&self, network: Network) -> Features {
+        let bounds = &self.bounds;
+        Features::of_system(&self.deployment, network)
+            .with(Feature::Undelivered, !self.headers_of_bound().is_empty())
+            .with(Feature::OtherOrder, bounds.route.is_some())
+            .with(Feature::DepthLimit, bounds.depth_max.is_some())
+            .with(Feature::Upgrade, self.upgrade.is_some())
+            .with(Feature::Faults, bounds.faults == Faults::Allowed)
+    }
+
+    /// Returns whether a search with `features` may take `shortcut`.
+    pub(crate) fn may_take(&self, shortcut: Shortcut, features: &Features) -> bool {
+        self.bounds.shortcuts.contains(&shortcut) && features.obstacle_to(shortcut).is_none()
+    }
+
     /// Returns whether there are Byzantine nodes and the search after the trial uses transactions.
     pub(crate) fn has_transactions_with_liars(&self) -> bool {
         self.bounds.lies.is_some()
-            && self.bounds.reductions.contains(&ReductionKind::Order)
-            && self.obstacle_to_transactions().is_none()
-    }
-
-    /// Returns the reason why transactions would be unsound, if there is one.
-    pub(crate) fn obstacle_to_transactions(&self) -> Option<&'static str> {
-        let Self { bounds, deployment, .. } = self;
-        let is_allowed = bounds.options().allow_transactions(bounds.network);
-        let has_cuts = !deployment.environment.cuts.is_empty() && bounds.network.waits();
-        let obstacles = [
-            (bounds.depth_max.is_some(), "the search has a depth limit"),
-            (self.bound.is_some(), READS_EACH_STATE),
-            (!is_allowed, "restarts, deadlines or `copies` make the order of steps matter"),
-            (has_cuts, "a cut link can lose any message"),
-        ];
-        obstacles.into_iter().find_map(|(applies, reason)| applies.then_some(reason))
+            && self.may_take(Shortcut::Transactions, &self.features(self.bounds.network))
     }
 
     /// Returns the reason why claims about complete runs cannot be judged, if runs are cut short by

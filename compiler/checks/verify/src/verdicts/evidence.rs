@@ -91,7 +91,7 @@ impl Evidence {
         match &claim.obstacle {
             Some(obstacle) => Self::NeedsCauses(Some(obstacle.clone())),
             None if claim.is_postponed => Self::NeedsCompleteRuns,
-            None if !claim.is_proved && !claim.is_read_exactly(observable.system.network()) => {
+            None if !claim.is_proved && !claim.is_read_exactly(observable.may_read_earlier) => {
                 Self::NeedsCauses(None)
             }
             None => Self::Unviolated {

@@ -17,9 +17,9 @@ use evc_search::{Coverage, Lies, Limit};
 use crate::confirm::counterexample::{Found, MERGED, Stall};
 use crate::confirm::ends::Ends;
 use crate::monitor::Application;
-use crate::scope::bounds::ReductionKind;
 use crate::scope::mixing::{RunCounts, SingleRun};
 use crate::scope::round::Reason;
+use crate::scope::shortcuts::Shortcut;
 use crate::system::confirmation::Confirmed;
 use crate::system::lemmas::FalseLemma;
 use crate::system::lockstep::Miscompilation;
@@ -160,7 +160,7 @@ pub(crate) enum Role {
 pub(crate) struct Reduced {
     pub(crate) remarks: Remarks,
     /// The enabled reductions that it could not use, each with the reason.
-    pub(crate) obstacles: BTreeMap<ReductionKind, &'static str>,
+    pub(crate) obstacles: BTreeMap<Shortcut, &'static str>,
     /// Whether the local analysis has given up.
     pub(crate) is_unanalysed: bool,
     /// A state limit that suffices for the search to find the same reductions.
@@ -243,7 +243,7 @@ pub struct Findings {
     /// Remarks on the search that `coverage` describes.
     pub remarks: Remarks,
     /// The enabled reductions that the search for `coverage` could not use, each with the reason.
-    pub obstacles: BTreeMap<ReductionKind, &'static str>,
+    pub obstacles: BTreeMap<Shortcut, &'static str>,
     /// A limit of states that suffices for all searches on which the verdicts depend.
     pub states_needed: u64,
     /// The coverage of the last round for safety properties, even if a refinement had more states.

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use evc_api::discovery::{self, Pair};
 use evc_api::parts::{MixedTally, Origin};
-use evc_api::verify::{self, Case, Selection, Settings, Tally};
+use evc_api::verify::{self, Case, Selection, Settings, Tally, VacuousClaims};
 use evc_api::{
     Answer, Chart, ChartFormat, Deployment, Files, Host, LeftOut, Omission, OmissionKind, Result,
     Trace,
@@ -43,6 +43,9 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
         writes_runs: true,
         above_verdict: LeftOut::default(),
         above_summary: LeftOut::default(),
+        vacuous: VacuousClaims::default(),
+        may_pass: false,
+        is_alone: false,
     };
     let configurations = requests.iter().map(|request| &request.pair.configuration);
     let runs_scenarios = arguments.config.is_none() && frontend.files().is_folder(&arguments.path);
@@ -90,6 +93,8 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
             } else if is_last {
                 command.above_verdict.add_all(&files);
             }
+            command.is_alone = is_last && results.is_empty();
+            command.may_pass = is_last && results.worst_answer() == Answer::Yes;
             let answer =
                 command.verify_one(deployment, settings, selection, &unsearched, &results)?;
             results.add(name, answer);
@@ -97,10 +102,11 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
             command.above_verdict = LeftOut::default();
         }
     }
+    let Command { above_summary, vacuous, .. } = &command;
     if !arguments.json {
-        frontend.print(&results.summary(&command.above_summary, &frontend.style()))?;
+        frontend.print(&results.summary(above_summary, vacuous, &frontend.style()))?;
     }
-    Ok(results.worst_answer())
+    Ok(results.worst_answer().max(vacuous.left_out().answer()))
 }
 
 /// Lists the files that the command does not use, unless the user has named the configuration.
@@ -151,6 +157,12 @@ struct Command<'a, F> {
     /// The omissions that are listed above the command's summary. JSON has no summary, so there the
     /// last report includes them.
     above_summary: LeftOut,
+    /// The claims that were vacuous in all verifications so far.
+    vacuous: VacuousClaims,
+    /// Whether the next verification is the last, and all before it have passed.
+    may_pass: bool,
+    /// Whether it is the only one, so that no summary follows it.
+    is_alone: bool,
 }
 
 impl<F: Frontend> Command<'_, F> {
@@ -166,7 +178,7 @@ impl<F: Frontend> Command<'_, F> {
     /// Verifies one configuration or scenario. In the installed `evc`, each verification gets a
     /// host of its own.
     fn verify_one(
-        &self,
+        &mut self,
         deployment: &Deployment,
         settings: &Settings,
         selection: &Selection,
@@ -193,7 +205,7 @@ impl<F: Frontend> Command<'_, F> {
 
     /// Runs one search for each set of Byzantine nodes, and prints the results as they arrive.
     fn run_searches(
-        &self,
+        &mut self,
         deployment: &Deployment,
         settings: &Settings,
         selection: &Selection,
@@ -206,8 +218,16 @@ impl<F: Frontend> Command<'_, F> {
             trace => verify::follow(deployment, settings, selection, trace, host, show)?,
         };
         report.leave_out(&self.above_verdict);
+        self.vacuous.record(report.cases());
+        let answer = report.answer();
+        if self.is_alone {
+            report.leave_out_vacuous(&self.vacuous);
+        }
         let ending = report.ending(&frontend.style());
         report.leave_out(&self.above_summary);
+        if self.may_pass && !self.is_alone {
+            report.leave_out_vacuous(&self.vacuous);
+        }
         frontend.print_report(
             arguments.json,
             |_| ending,
@@ -230,7 +250,7 @@ impl<F: Frontend> Command<'_, F> {
                 )
             })?;
         }
-        Ok(report.answer())
+        Ok(answer)
     }
 
     /// Writes the files of the finished search `case`, and prints its results. The results of the

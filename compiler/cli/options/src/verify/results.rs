@@ -1,5 +1,6 @@
 //! The results of all verifications of one command.
 
+use evc_api::verify::VacuousClaims;
 use evc_api::{Answer, LeftOut, Palette, Style};
 
 /// The answers so far.
@@ -31,12 +32,19 @@ impl Results {
     }
 
     /// Returns the summary line after several verifications, which names the verifications that
-    /// have not passed. The lines of `left_out` come before it. Without expected verdicts, a
-    /// vacuous claim passes, so no line says `passed`.
-    pub fn summary(&self, left_out: &LeftOut, style: &Style) -> String {
+    /// have not passed. The lines of `left_out` come before it. Only a suite with expected
+    /// verdicts has a line `passed`.
+    pub fn summary(&self, left_out: &LeftOut, vacuous: &VacuousClaims, style: &Style) -> String {
         let palette = &style.palette;
         let left_out = left_out.text(style);
         let count = self.answers.len();
+        if count > 1
+            && self.worst_answer() == Answer::Yes
+            && let Some(line) = vacuous.last_line()
+        {
+            let claims = vacuous.left_out().text(style);
+            return format!("\n{left_out}{claims}{}", Palette::led(palette.unsure, &line));
+        }
         if count == 1 || !self.is_suite && self.worst_answer() == Answer::Yes {
             return String::new();
         }

@@ -212,8 +212,8 @@ fn the_runs_that_the_configuration_skips_are_left_out() {
     let table = "bound = 'few'\ncopies = 1\n[verify.only]\n's set' = '\\n. n = 0'";
     expect![[r#"
         the program answered 3 deliveries of `set` and 2 restarts
-        left out: the runs with other messages, because `[verify.only]` restricts what nodes send
-        left out: the runs with more equal messages in flight, because `[verify]` has `copies = 1`
+        left out: the runs with other messages, because the configuration has `[verify.only]`
+        left out: runs with more than 1 equal message in flight, because the configuration has `copies` in `[verify]`
         s: the program matches the specification of a in 1 local transition (all that were searched), in 0 steps from a state reached by another path, and in 2 steps after a restart; evc follows a run only until it leaves the bound `few`, which happens in 2 states
         [status 0]
     "#]].assert_eq(&report_with_verify_table("searched-only", table));

@@ -18,7 +18,16 @@ const RING: System = System {
     name: "leader-ring",
     config: "three",
     network: None,
-    storm: &["--schedule", "random", "--drop", "0.1", "--dup", "0.1", "--crash", "n2@9"],
+    storm: &[
+        "--schedule",
+        "random",
+        "--drop-rate",
+        "0.1",
+        "--dup-rate",
+        "0.1",
+        "--crash-at",
+        "n2@9",
+    ],
 };
 const TWO_THIRDS: System = System::in_storm("two-thirds");
 const PAXOS: System = System::in_storm("paxos");
@@ -29,7 +38,7 @@ impl System {
     /// A system with the network file `storm.toml`, whose failures end after half a second.
     const fn in_storm(name: &'static str) -> Self {
         let network = Some("storm.toml");
-        let storm = &["--time", "3000", "--check", "termination"];
+        let storm = &["--duration", "3000", "--check", "termination"];
         Self { name, config: "lossy", network, storm }
     }
 

@@ -192,8 +192,17 @@ fn a_proxy_asks_the_primary_and_then_all() {
     let path = |file: &str| example.join(file).display().to_string();
     let spec = path("pbft.evml");
     let config = path("pbft-lossy.toml");
-    let ended =
-        run(&["sim", &spec, "--config", &config, "--crash", "r1@1", "--time", "600", "--json"]);
+    let ended = run(&[
+        "sim",
+        &spec,
+        "--config",
+        &config,
+        "--crash-at",
+        "r1@1",
+        "--duration",
+        "600",
+        "--json",
+    ]);
     let events = ended.out.lines().map(|line| {
         let event: Value = serde_json::from_str(line).expect("it is JSON");
         let sends = event["sends"].as_array().into_iter().flatten();

@@ -47,6 +47,7 @@ mod reductions;
 mod relations;
 mod restarts;
 mod selections;
+mod shortcuts;
 mod symmetry;
 mod translation;
 mod unreached;
@@ -98,7 +99,12 @@ const DEADLINES: Comparison =
 const RELATIONS_OF_DEADLINES: Comparison =
     Comparison { generate: deadlines::protocol, ..RELATIONS };
 const UNREACHED: Comparison = Comparison { generate: protocol, compare: unreached::check };
-const FOLLOWING: Comparison = Comparison { generate: with_failures, compare: following::check };
+const FOLLOWING: Comparison =
+    Comparison { generate: with_failures, compare: following::check_simulated_runs };
+const COUNTEREXAMPLES: Comparison =
+    Comparison { generate: with_any_end, compare: following::check_counterexamples };
+const SHORTCUTS: Comparison =
+    Comparison { generate: contexts::protocol_with_heads, compare: relations::check_shortcuts };
 const TRUTHS: Comparison = Comparison { generate: formulas, compare: witnesses::truths };
 
 /// A protocol with repeated messages, or with interchangeable replicas.
@@ -122,6 +128,11 @@ fn about_states(rng: &mut Rng) -> Protocol {
 /// A protocol with the failures and liars of its options, and perhaps with volatile state.
 fn with_failures(rng: &mut Rng) -> Protocol {
     if rng.below(4) == 0 { evc_random::restarting(rng) } else { protocol(rng) }
+}
+
+/// A protocol with any features, or one whose counterexamples often have a cycle.
+fn with_any_end(rng: &mut Rng) -> Protocol {
+    if rng.below(3) == 0 { fairness::protocol(rng) } else { contexts::protocol(rng) }
 }
 
 /// A protocol with lemmas, or with the proof of a refinement.
@@ -216,6 +227,7 @@ mod first_seed {
 
     tests! {
         bounds: BOUNDS,
+        counterexamples: COUNTEREXAMPLES,
         deadlines: DEADLINES,
         fairness: FAIRNESS,
         following: FOLLOWING,
@@ -345,9 +357,31 @@ fn the_laws_of_restarts_hold() {
 fn following_an_unchanged_text_is_a_replay() {
     let tally = compare(0..2 * PROTOCOLS, "following", FOLLOWING);
     assert_eq!(tally.differences, 0, "see above");
-    let found = [following::FOUND_AGAIN, following::FOUND_AGAIN_WITH_LIE];
-    for word in following::KINDS.into_iter().chain(found) {
+    for word in following::KINDS {
         assert!(tally.verdicts.contains_key(word), "{word}: {tally:?}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn replaying_or_following_a_counterexample_violates_its_claim() {
+    let tally = compare(0..3 * PROTOCOLS, "counterexamples", COUNTEREXAMPLES);
+    assert_eq!(tally.differences, 0, "see above");
+    for word in
+        following::FOUND_AGAIN.into_iter().chain([following::WITH_LIE, following::WITH_STOP])
+    {
+        assert!(tally.verdicts.contains_key(word), "{word}: {tally:?}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn shortcuts_for_lies_causes_and_copies_change_no_verdict() {
+    let tally = compare(0..PROTOCOLS / 2, "shortcuts", SHORTCUTS);
+    assert_eq!(tally.differences, 0, "see above");
+    for law in laws::OF_SHORTCUTS {
+        let word = format!("{}: {}", law.name, relations::VIOLATED);
+        assert!(tally.verdicts.contains_key(&word), "{word}: {tally:?}");
     }
 }
 
@@ -661,6 +695,18 @@ fn unreached_for_long() {
 #[ignore = "campaign"]
 fn following_for_long() {
     compare_for_long("following-for-long", FOLLOWING);
+}
+
+#[test]
+#[ignore = "campaign"]
+fn counterexamples_for_long() {
+    compare_for_long("counterexamples-for-long", COUNTEREXAMPLES);
+}
+
+#[test]
+#[ignore = "campaign"]
+fn shortcuts_for_long() {
+    compare_for_long("shortcuts-for-long", SHORTCUTS);
 }
 
 #[test]

@@ -156,7 +156,7 @@ fn the_trace_of_an_attack_is_replayed_and_shows_no_violation() {
     let json = case.sim("--attack termination --steps 100 --json").out;
     let verdict = json.strip_prefix(&fs::read_to_string(&case.trace).unwrap());
     expect![[r#"
-        {"attack":"open","claim":"termination","essential":[],"longest_wait":1,"period":null,"reason":null,"steps":100,"time_ms":5}
+        {"attack":"open","claim":"termination","essential":[],"faults":0,"longest_wait":1,"period":null,"reason":null,"steps":100,"time_ms":5}
     "#]].assert_eq(verdict.expect("the trace comes first"));
 }
 

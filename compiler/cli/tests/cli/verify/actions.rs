@@ -47,7 +47,7 @@ fn actions_have_no_time() {
 #[test]
 #[ignore = "slow"]
 fn a_network_that_never_forgets_covers_any_number_of_duplicates() {
-    let ended = run(&["verify", SPEC, "--dup", "any", "--plain"]);
+    let ended = run(&["verify", SPEC, "--dup", "any", "--without=proof,alike,order,saturation"]);
     assert_eq!(ended.status, Some(0), "{ended:?}");
     assert!(ended.out.contains("any number of messages may be duplicated"), "{}", ended.out);
     assert!(ended.out.contains("are delayed, lost or duplicated"), "{}", ended.out);

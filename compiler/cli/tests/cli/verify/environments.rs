@@ -104,13 +104,16 @@ fn a_client_sends_any_of_its_values_as_often_as_it_may() {
 }
 
 #[test]
-fn the_old_names_of_options_mean_what_they_did() {
+fn a_simulation_refuses_the_options_that_mean_something_else_in_a_search() {
     let sketch = Sketch::new("environment-names", ASKS, &first("a", "go", "5"));
-    let old = sketch.run("sim --seed 3 --drop 0.2 --dup 0.5 --crash b@2+5 --time 30");
-    let new =
-        sketch.run("sim --seed 3 --drop-rate 0.2 --dup-rate 0.5 --crash-at b@2+5 --duration 30");
-    assert!(old.out.contains(", 1 crash"), "{}{}", old.out, old.err);
-    assert_eq!(old.out, new.out);
+    for option in ["--drop", "--dup", "--crash", "--time"] {
+        let refused = sketch.run(&format!("sim {option} 1"));
+        assert!(
+            refused.err.contains(&format!("unexpected argument '{option}'")),
+            "{}",
+            refused.err
+        );
+    }
 }
 
 #[test]

@@ -116,7 +116,8 @@ fn more_local_transitions_prove_more() {
 
 /// Verifies the election in a ring of five, without reductions.
 fn five(more: &[&str]) -> Ended {
-    let options = ["--config", "examples/leader-ring/five.toml", "--plain", "--dup", "0"];
+    let reductions = "--without=proof,alike,order,symmetry,saturation";
+    let options = ["--config", "examples/leader-ring/five.toml", reductions, "--dup", "0"];
     run(&[&["verify", SPEC], &options[..], more].concat())
 }
 

@@ -446,10 +446,10 @@ fn an_array_job_requests_processors_memory_and_time() {
         Vec::from_iter(lines).join(" ").replace("#SBATCH ", "") + "\n"
     };
     let mut text = requests("--cpu 8 --memory 4Gi -- verify --search mixed --time 3600");
-    text += &requests("--cpu 1500m --memory 1G --time-limit 90001 -- sim --runs 2 --time 5");
+    text += &requests("--cpu 1500m --memory 1G --time-limit 90001 -- sim --runs 2 --duration 5");
     project.write("r.toml", &format!("{CONFIG}[verify]\ntime = 61\n"));
     text += &requests("--cpu 1m --memory 1k -- verify --search swarm");
-    text += &requests("-- sim --runs 2 --time 5");
+    text += &requests("-- sim --runs 2 --duration 5");
     expect![[r#"
         --cpus-per-task=8 --mem=4096M --time=1:05:00
         --cpus-per-task=2 --mem=954M --time=25:01:00

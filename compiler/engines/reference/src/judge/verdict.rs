@@ -153,6 +153,14 @@ impl Verdict {
     }
 }
 
+impl Violation {
+    /// Returns whether all events that its variables stand for happen before `step`.
+    pub fn arises_before(&self, step: u64) -> bool {
+        let is_late = |value: &Shown| matches!(value, Shown::Event(at) if at.step >= step);
+        !self.variables.iter().any(|(_, value)| is_late(value))
+    }
+}
+
 impl Vacuity {
     /// The violation of the hypothesis.
     pub fn violation(&self) -> Option<&Violation> {

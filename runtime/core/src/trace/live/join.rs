@@ -19,7 +19,7 @@ use crate::loc::Loc;
 use crate::trace::read::{is_signed, parse_header};
 use crate::trace::write::{write_cause, write_head, write_number_field, write_step_and_time};
 use crate::trace::{
-    Cause, Happening, Incident, Posted, Recovery, Summary, write_incident, write_summary,
+    Cause, End, Happening, Incident, Posted, Recovery, Summary, write_incident, write_summary,
 };
 
 /// The configuration with which the nodes were started.
@@ -581,7 +581,13 @@ impl<'j, 't> Joiner<'j, 't> {
             is_fault || matches!(event.origin, Origin::Action(_))
         };
         let honest = lives.iter().filter(|life| !life.lies);
-        write_head(liars, posted, honest.flat_map(|life| &life.events).any(acts), false, &mut out);
+        write_head(
+            liars,
+            posted,
+            honest.flat_map(|life| &life.events).any(acts),
+            End::Unstated,
+            &mut out,
+        );
         Self {
             deployment,
             lives,

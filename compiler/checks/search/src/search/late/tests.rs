@@ -283,9 +283,8 @@ fn they_are_given_up_if_messages_pile_up() {
 #[test]
 fn saturation_is_off_where_a_further_message_can_prevent_something() {
     let bounded = Network { copies: 1, ..Network::RELIABLE };
-    let is_on = |network, depth_max| {
-        obstacle_to_saturation(&System::new(model(0, network)).unwrap(), depth_max).is_none()
-    };
+    let is_on =
+        |network, depth_max| allows_saturation(&System::new(model(0, network)).unwrap(), depth_max);
     assert!(is_on(bounded, None));
     assert!(!is_on(bounded, Some(10)));
     assert!(!is_on(Network { links: Links::Fifo, ..bounded }, None));

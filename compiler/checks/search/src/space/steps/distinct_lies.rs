@@ -94,10 +94,15 @@ impl<P: Process> TransitionCache<'_, P> {
     ) -> Vec<Numbered> {
         let all = self.system.lies.clone();
         let mut kept: BTreeMap<Effects, Vec<Numbered>> = BTreeMap::new();
+        let mut distinct = Vec::new();
         let lies = self.lies.all.get(&node).cloned().unwrap_or_default();
         self.compute_ahead(lies.iter().map(|(lie, _)| Job::Step(process, *lie)).collect());
         for (lie, index) in lies {
             let Some(step) = self.step_outcome(process, lie, observer) else { continue };
+            if !all.may_merge {
+                distinct.push((lie, index));
+                continue;
+            }
             let effects = comparable_effects(self.outcome(step));
             if effects == (process, Vec::new(), Vec::new(), Vec::new(), None) {
                 continue;
@@ -109,7 +114,7 @@ impl<P: Process> TransitionCache<'_, P> {
                 alike.push((lie, index));
             }
         }
-        let mut distinct: Vec<Numbered> = kept.into_values().flatten().collect();
+        distinct.extend(kept.into_values().flatten());
         distinct.sort_unstable();
         distinct
     }

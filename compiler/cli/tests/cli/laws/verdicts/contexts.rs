@@ -26,6 +26,15 @@ pub fn protocol(rng: &mut Rng) -> Protocol {
     protocol
 }
 
+/// The same, but always with heads about the whole system, and so with a condition for a bound.
+pub fn protocol_with_heads(rng: &mut Rng) -> Protocol {
+    let mut protocol = protocol(rng);
+    if !protocol.specification.contains("\ncondition inside on ") {
+        add_heads(&mut protocol, rng);
+    }
+    protocol
+}
+
 /// An instance of a law in some random contexts.
 pub fn add(mut instance: Instance, rng: &mut Rng) -> Instance {
     for context in [included, upgraded] {
@@ -63,9 +72,10 @@ fn bounded(Instance { first, second, relation }: &mut Instance) {
 }
 
 /// Moves each text into a file that another one includes.
-fn included(Instance { first, second, relation }: &mut Instance, rng: &mut Rng) {
+fn included(Instance { first, second, .. }: &mut Instance, rng: &mut Rng) {
     // The options of a goal have names without the prefix of the include.
-    if *relation == Relation::Goal || first.part.is_some() || second.part.is_some() {
+    let has_goal = second.option("--reach").is_some();
+    if has_goal || first.part.is_some() || second.part.is_some() {
         return;
     }
     if first.has_internal_message() || second.has_internal_message() {

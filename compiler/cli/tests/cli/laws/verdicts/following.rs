@@ -1,20 +1,21 @@
-//! The law of `--follow`: on an unchanged text, it takes the steps of `--replay`, and skips none.
+//! The laws of `--follow` on an unchanged text: it takes the steps of `--replay`, and skips none;
+//! and `--replay`, `evc sim --follow` and `evc verify --follow` say `violated` for every
+//! counterexample.
 
 use std::fs;
 use std::path::PathBuf;
 
 use evc_api::verify::{self, Report};
-use evc_api::{Deployment, Disk, Plain, Specification, Trace, sim};
-use evc_claims::{Automaton, Reading};
+use evc_api::{Answer, Deployment, Disk, Plain, Specification, Trace, sim};
 use evc_options::verify::Arguments;
-use evc_reference::{Claim, Reference, Run, Verdict};
+use evc_reference::{Claim, Run, Verdict};
 use evc_runtime::rng::Rng;
-use evc_verify::{Bounds, Conclusion, End};
+use evc_runtime::trace;
+use evc_verify::{Conclusion, End, Found};
 
 use super::case::{Case, Compared};
 use super::laws::pick;
 use super::verification::{Verification, told};
-use super::witnesses::is_assumed;
 use crate::laws::arguments::parse;
 
 /// The number of simulated runs of each protocol, and their greatest number of steps.
@@ -24,70 +25,124 @@ const STEPS: u64 = 60;
 /// The members of a line that show a kind of step, which the traces have to include.
 pub const KINDS: [&str; 6] = ["action", "liar", "lost", "duplicated", "crashed", "recovered"];
 
-/// The words for a violation that mixed runs find again, without a lie and with one.
-pub const FOUND_AGAIN: &str = "found again";
-pub const FOUND_AGAIN_WITH_LIE: &str = "found again with a lie";
+/// The words for a violation that is found again, by the way in which its run ends.
+pub const FOUND_AGAIN: [&str; 3] =
+    ["found again: a prefix", "found again: an end", "found again: a cycle"];
+
+/// The words for one that needs a lie, and for one that needs a node to stop.
+pub const WITH_LIE: &str = "found again with a lie";
+pub const WITH_STOP: &str = "found again with a stop";
 
 /// The options with which `evc verify` follows a trace.
 pub fn options(trace: &str) -> [&str; 6] {
     ["--search", "mixed", "--runs", "8", "--follow", trace]
 }
 
-/// Follows simulated runs and counterexamples. Returns the kinds of steps that they have.
-pub fn check(case: &Case) -> Compared<Vec<String>> {
-    let specification = Specification::load(Disk, &case.path("f.evml")).expect("it is sound");
-    let deployment = &specification.configure(case.path("f.toml")).map_err(told)?;
+/// Follows simulated runs. Returns the kinds of steps that they have.
+pub fn check_simulated_runs(case: &Case) -> Compared<Vec<String>> {
+    let deployment = &configure(case)?;
     let rng = &mut Rng::new(!case.seed);
     let mut words = Vec::new();
     for seed in 0..RUNS {
         let report = evc_api::simulate(deployment, &with_failures(seed, rng), &Plain);
         words.extend(compare_with_replay(case, deployment, report.map_err(told)?.trace())?);
     }
+    Ok(words)
+}
+
+/// Replays and follows the counterexample to each claim, which may come from a search with a bound.
+/// Returns the kinds of counterexamples.
+pub fn check_counterexamples(case: &Case) -> Compared<Vec<String>> {
+    let is_bounded = case.seed % 3 == 0 && case.input.text().contains("\ncondition inside on ");
+    let input = if is_bounded { case.input.bounded_by("inside") } else { case.input.clone() };
+    let case = &case.variant(input, "searched");
+    let deployment = &configure(case)?;
     let verification = Verification::new(case, &[])?;
     let mixed =
         &Case::new(case.input.without("--search").without("--runs"), case.seed, &case.folder);
+    let mut words = Vec::new();
     for claim in &verification.claims {
         let Some(found) = verification.search(&[*claim])?.found else { continue };
-        words.extend(compare_with_replay(case, deployment, &found.trace)?);
-        // Mixed runs judge a safety claim on runs that may go on.
-        let nodes = verification.scope.deployment.config.internal();
-        let prefix = Run::of(&found.trace).expect("it was simulated").among(nodes).with_cut(true);
-        let verdicts = verification.reference.judge(&prefix, &[*claim]);
-        if found.end != End::Any || !matches!(verdicts[..], [Verdict::Violated(_)]) {
-            continue;
-        }
-        // A mixed run goes on after the trace, and its later events may break an assumption.
-        if is_assumed(case) || needs_other_order(&verification.reference, *claim) {
-            continue;
-        }
-        if needs_replaying_liar(&verification, &found.trace) {
-            continue;
-        }
         let name = verification.reference.name(*claim);
+        compare_with_replay(case, deployment, &found.trace)?;
         let path = case.path("trace.jsonl");
+        if needs_value_of_another_run(&verification, &found) {
+            continue;
+        }
+        let violated = found.claim.as_ref().map(|(claim, _)| *claim);
+        simulate_counterexample(deployment, &path, violated).map_err(|report| {
+            format!("{name} is not violated in a simulation of {path}\n{report}")
+        })?;
+        // No single run shows that a property cannot be fulfilled any more.
+        let has_cycle = matches!(found.end, End::Repeated { .. });
+        if has_cycle && case.input.option("--promises").is_some() {
+            continue;
+        }
         let options = [&["--only", &name], &options(&path)[..]].concat();
         let report = follow_with_mixed_runs(mixed, deployment, &options)?;
         let findings = &report.cases()[0].findings;
         let followed = findings.followed.as_ref().expect("the runs have followed a trace");
         let is_exact = followed.skipped.is_empty() && followed.added_requests == 0;
         if !is_exact || findings.conclusion() != Conclusion::Violated {
-            return Err(format!(
-                "{name} is not found again\n{report}  {}",
-                mixed.command(&options)
-            ));
+            let command = mixed.command(&options);
+            return Err(format!("{name} is not found again\n{report}  {command}"));
         }
+        words.push(match found.end {
+            End::Any => FOUND_AGAIN[0],
+            End::Over => FOUND_AGAIN[1],
+            End::Repeated { .. } => FOUND_AGAIN[2],
+        });
         let has_lie = found.trace.records().iter().any(|record| record.liar.is_some());
-        words.push(if has_lie { FOUND_AGAIN_WITH_LIE } else { FOUND_AGAIN }.to_owned());
+        words.extend(has_lie.then_some(WITH_LIE));
+        words.extend((!found.stopped.is_empty()).then_some(WITH_STOP));
     }
-    Ok(words)
+    Ok(words.into_iter().map(str::to_owned).collect())
 }
 
-/// Whether a trace may need liars that replay the messages of others. Searches have such liars, but
-/// mixed runs keep to the duplicates and the order that the options allow.
-fn needs_replaying_liar(verification: &Verification, trace: &Trace) -> bool {
-    let Bounds { network, given, .. } = verification.scope.bounds;
-    let has_duplicate = kinds_of_steps(&trace.to_json_lines()).any(|kind| kind == "duplicated");
-    network.links != given.links || network.duplicate != given.duplicate && has_duplicate
+/// Whether the counterexample is about an argument of a class that only another run has. A trace
+/// does not have that value, so no command that reads the trace tries it.
+fn needs_value_of_another_run(verification: &Verification, found: &Found) -> bool {
+    let Some((claim, violation)) = &found.claim else { return false };
+    let Verification { scope, reference, .. } = verification;
+    let run = Run::of(&found.trace).expect("it was simulated");
+    let run = run.among(scope.deployment.config.internal());
+    violation.variables.iter().any(|(name, _)| name == "k")
+        && !matches!(reference.judge(&run, &[*claim])[..], [Verdict::Violated(_)])
+}
+
+fn configure(case: &Case) -> Compared<Deployment> {
+    let specification = Specification::load(Disk, &case.path("f.evml")).expect("it is sound");
+    specification.configure(case.path("f.toml")).map_err(told)
+}
+
+/// Replays and follows the trace at `path`. Returns the report of a run that does not violate
+/// `claim`, or does not fail if the trace ends in a run-time error.
+fn simulate_counterexample(deployment: &Deployment, path: &str, claim: Option<Claim>) -> Compared {
+    let trace = vec![PathBuf::from(path)];
+    let replay = sim::Settings { replay: trace.clone(), ..sim::Settings::default() };
+    let replayed = evc_api::simulate(deployment, &replay, &Plain).map_err(told)?;
+    let steps = (replayed.trace().records().len() + replayed.trace().incidents().len()) as u64;
+    let end = replayed.trace().end();
+    let mut settings = sim::Settings::default();
+    // After a prefix, further steps could break an assumption.
+    settings.run.steps = if end == trace::End::Cut { steps } else { steps + STEPS };
+    for report in [replayed, sim::follow(deployment, &settings, &trace, &Plain).map_err(told)?] {
+        let mut verdicts = report.verdicts().into_iter().flat_map(|verdicts| verdicts.iter());
+        let is_violated = claim.is_none()
+            || verdicts
+                .any(|(it, verdict)| Some(it) == claim && matches!(verdict, Verdict::Violated(_)));
+        // A claim that no event can fulfil is false only once the run ends, and this one does not.
+        let goes_on = end == trace::End::Unstated && report.trace().is_cut();
+        let is_right = match report.answer() {
+            Answer::No => is_violated || goes_on,
+            Answer::Unknown => goes_on,
+            Answer::Yes => false,
+        };
+        if !is_right {
+            return Err(report.to_string());
+        }
+    }
+    Ok(())
 }
 
 /// Returns the kinds of steps that the text of a trace has.
@@ -96,14 +151,6 @@ fn kinds_of_steps(text: &str) -> impl Iterator<Item = &'static str> {
         let mut steps = text.lines().filter(|line| line.starts_with("{\"step\":"));
         steps.any(|line| line.contains(&format!("\"{kind}\":")))
     })
-}
-
-/// Whether a monitor may miss a violation of a claim, because an event is earlier but no cause.
-fn needs_other_order(reference: &Reference, claim: Claim) -> bool {
-    !matches!(claim, Claim::Refinement(_))
-        && !reference.is_convergence(claim)
-        && Automaton::of_violation(reference, claim)
-            .is_ok_and(|automaton| automaton.form.reading != Reading::Complete)
 }
 
 /// The settings of a short run with random failures and liars.

@@ -48,7 +48,14 @@ pub const UNCHANGED: Law =
     Law { name: "an upgrade without change", instance: upgrade_without_change };
 pub const GROWTH: Law = Law { name: "a message that grows", instance: growth };
 
-pub const LAWS: [Law; 23] = [
+/// The laws that guard the shortcuts for lies, for `before` and for copies.
+pub const OF_SHORTCUTS: [Law; 3] = [LIES, CAUSES, COPIES];
+
+const LIES: Law = Law { name: "liars that may lie", instance: liars_that_may_lie };
+const CAUSES: Law = Law { name: "a search that follows causes", instance: following_causes };
+const COPIES: Law = Law { name: "no limit on copies", instance: no_limit_on_copies };
+
+pub const LAWS: [Law; 26] = [
     Law { name: "more failures", instance: more_failures },
     Law { name: "a freer network", instance: freer_network },
     Law { name: "more clients", instance: more_clients },
@@ -72,6 +79,9 @@ pub const LAWS: [Law; 23] = [
     Law { name: "an upgrade that waits", instance: upgrade_that_waits },
     Law { name: "an upgrade of another copy", instance: upgrade_of_another_copy },
     GROWTH,
+    LIES,
+    CAUSES,
+    COPIES,
 ];
 
 pub fn pick<'a>(all: &[&'a str], rng: &mut Rng) -> &'a str {
@@ -141,6 +151,30 @@ fn more_lies(input: &Input, rng: &mut Rng) -> Option<Instance> {
     }
 }
 
+/// A liar may be silent, so what is violated or reached with `--lies 0` is so with lies.
+fn liars_that_may_lie(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    // With a further node as the liar, all messages of the protocol are still sent.
+    let liar = pick(&["a", "b", "d", "d"], rng);
+    let mut silent = input.plain().with("--byzantine", liar).with("--lies", "0");
+    if liar == "d" {
+        silent = silent.configured("d = \"127.0.0.1:7004\"\n", "[groups]");
+    }
+    if input.text().contains("\ncondition seen on ") && rng.below(4) == 0 {
+        silent = silent.with("--reach", "seen");
+    }
+    wider(silent.clone(), silent.with("--lies", pick(&["1", "any", "any"], rng)))
+}
+
+fn following_causes(input: &Input, _: &mut Rng) -> Option<Instance> {
+    same(input.with("--without", "earlier"), input.clone())
+}
+
+/// A limit on copies adds no violation, also of liveness.
+fn no_limit_on_copies(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    let first = input.without("--promises").with("--copies", pick(&["1", "1", "2"], rng));
+    Some(Instance { second: first.without("--copies"), first, relation: Relation::MoreRuns })
+}
+
 fn liar(input: &Input, rng: &mut Rng) -> Option<Instance> {
     // An assumption may need events of the node, which a liar does not have.
     (!input.protocol.specification.contains("assume ")).then_some(())?;
@@ -184,7 +218,7 @@ fn another_search(input: &Input, rng: &mut Rng) -> Option<Instance> {
     let first = input.honest();
     let second = match rng.below(8) {
         0..3 => {
-            let reductions = ["proof", "alike", "order", "symmetry", "saturation"];
+            let reductions = ["proof", "alike", "order", "symmetry", "saturation", "boots"];
             first.with("--without", pick(&reductions, rng))
         }
         3 => first.with("--local", pick(&["0", "20", "5000"], rng)),
@@ -196,7 +230,10 @@ fn another_search(input: &Input, rng: &mut Rng) -> Option<Instance> {
     same(first, second)
 }
 
-fn no_reductions(input: &Input, _: &mut Rng) -> Option<Instance> {
+fn no_reductions(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    if input.option("--byzantine").is_some() && rng.below(2) == 0 {
+        return same(input.with("--without", pick(&["replay", "lies"], rng)), input.clone());
+    }
     same(input.with("--plain", ""), input.clone())
 }
 

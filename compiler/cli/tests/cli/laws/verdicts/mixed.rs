@@ -1,6 +1,6 @@
 //! The monitors of mixed runs against the definition of the language, run by run.
 
-use evc_claims::{Automaton, Joins, Reading};
+use evc_claims::{Automaton, Joins};
 use evc_reference::{Claim, Run, Verdict};
 use evc_verify::{Findings, Share};
 
@@ -28,8 +28,6 @@ pub fn monitors(case: &Case) -> Compared<Vec<String>> {
             && !reference.is_convergence(claim))
         .then(|| Automaton::of_violation(&reference, claim).ok());
         let monitor = match automaton.flatten() {
-            // An event that is earlier but no cause hides a violation in this order of the run.
-            Some(automaton) if automaton.form.reading != Reading::Complete => continue,
             Some(automaton) if Joins::new(&automaton).is_some() => "joins",
             Some(_) => "residuals",
             None if reference.is_convergence(claim) => continue,

@@ -19,7 +19,7 @@ struct Feature {
     is_in: fn(&Instance) -> bool,
 }
 
-const FEATURES: [Feature; 27] = [
+const FEATURES: [Feature; 28] = [
     Feature { name: "liars", is_in: |it| has_option(it, "--byzantine") },
     Feature { name: "upgrades", is_in: |it| either(it, |input| input.old.is_some()) },
     Feature { name: "deadlines", is_in: |it| has_text(it, " within ") },
@@ -42,6 +42,7 @@ const FEATURES: [Feature; 27] = [
     Feature { name: "order", is_in: |it| compares(it, "order") },
     Feature { name: "symmetry", is_in: |it| compares(it, "symmetry") },
     Feature { name: "saturation", is_in: |it| compares(it, "saturation") },
+    Feature { name: "earlier", is_in: |it| compares(it, "earlier") },
     Feature { name: "a limit of states", is_in: |it| has_option(it, "--max-states") },
     Feature { name: "a limit of depth", is_in: |it| has_option(it, "--depth") },
     Feature { name: "a limit of memory", is_in: |it| has_option(it, "--memory") },

@@ -9,7 +9,7 @@ use evc_random::quorums::{Expected, Explored, Quorums, Truth};
 use evc_reference::Claim;
 use evc_runtime::rng::Rng;
 use evc_search::Faults;
-use evc_verify::{Bounds, Conclusion, Findings, Length, ReductionKind, Status};
+use evc_verify::{Bounds, Conclusion, Findings, Length, Shortcut, Status};
 
 use super::case::{Case, Compared};
 use super::input::Input;
@@ -35,12 +35,12 @@ const OPTIONS: [&str; 6] = ["--search", "breadth", "--max-states", "1000000", "-
 const LATE_SEARCHES: u64 = 3;
 
 /// The reductions, with their names for `--without`.
-const REDUCTIONS: [(ReductionKind, &str); 5] = [
-    (ReductionKind::Proof, "proof"),
-    (ReductionKind::Alike, "alike"),
-    (ReductionKind::Order, "order"),
-    (ReductionKind::Symmetry, "symmetry"),
-    (ReductionKind::Saturation, "saturation"),
+const REDUCTIONS: [(Shortcut, &str); 5] = [
+    (Shortcut::Proof, "proof"),
+    (Shortcut::Alike, "alike"),
+    (Shortcut::Order, "order"),
+    (Shortcut::Symmetry, "symmetry"),
+    (Shortcut::Saturation, "saturation"),
 ];
 
 /// A protocol without claims. They are drawn when its states are known.
@@ -59,7 +59,7 @@ pub fn compare(case: &Case) -> Compared<Vec<String>> {
     }
     let case = case.variant(Input::new(explored.protocol.clone()), "claims");
     let verification = Verification::new(&case, &OPTIONS)?;
-    let usual = verification.scope.bounds.reductions.clone();
+    let usual = verification.scope.bounds.shortcuts.clone();
     let mut searches = Searches { case: &case, explored: &explored, verification, usual };
     let mut words = vec![format!("states: under 10^{}", explored.states.ilog10() + 1)];
     for _ in 0..if explored.has_late_fault { LATE_SEARCHES } else { 1 } {
@@ -94,7 +94,7 @@ struct Searches<'a> {
     explored: &'a Explored,
     verification: Verification,
     /// The reductions that are sound for the protocol.
-    usual: BTreeSet<ReductionKind>,
+    usual: BTreeSet<Shortcut>,
 }
 
 impl Searches<'_> {
@@ -141,10 +141,10 @@ impl Searches<'_> {
         let bounds = &mut self.verification.scope.bounds;
         bounds.threads = if rng.below(6) == 0 { 2 } else { 1 };
         let mut options = format!("--threads {}", bounds.threads);
-        bounds.reductions.clone_from(&self.usual);
+        bounds.shortcuts.clone_from(&self.usual);
         for (kind, name) in REDUCTIONS {
-            if rng.below(if kind == ReductionKind::Saturation { 16 } else { 5 }) == 0 {
-                bounds.reductions.remove(&kind);
+            if rng.below(if kind == Shortcut::Saturation { 16 } else { 5 }) == 0 {
+                bounds.shortcuts.remove(&kind);
                 options += &format!(" --without {name}");
             }
         }

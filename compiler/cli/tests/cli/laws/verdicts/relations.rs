@@ -3,11 +3,11 @@
 use evc_random::variants;
 use evc_reference::Claim;
 use evc_runtime::rng::Rng;
-use evc_verify::{Conclusion, End, Environment, Findings, Found};
+use evc_verify::{Conclusion, End, Environment, Findings, Found, Shortcut};
 
 use super::case::{Case, Compared};
 use super::input::Input;
-use super::laws::{GROWTH, Instance, LAWS, LIAR, Law, Relation, UNCHANGED};
+use super::laws::{GROWTH, Instance, LAWS, LIAR, Law, OF_SHORTCUTS, Relation, UNCHANGED};
 use super::verification::Verification;
 use super::witnesses::{follows_from_further_lies, has_more_places};
 use super::{contexts, interruption, selections};
@@ -46,6 +46,13 @@ pub fn check_upgrades(case: &Case) -> Compared<Vec<String>> {
     let rng = &mut Rng::new(!case.seed);
     let instance = |law: Law| Some((law, (law.instance)(&case.input, rng)?));
     check_instances(case, [UNCHANGED, GROWTH].into_iter().filter_map(instance).enumerate())
+}
+
+/// The same for the laws of shortcuts, each in some random contexts.
+pub fn check_shortcuts(case: &Case) -> Compared<Vec<String>> {
+    let rng = &mut Rng::new(!case.seed);
+    let instance = |law: Law| Some((law, contexts::add((law.instance)(&case.input, rng)?, rng)));
+    check_instances(case, OF_SHORTCUTS.into_iter().filter_map(instance).enumerate())
 }
 
 /// The same for some instances, each with its index and its law.
@@ -144,7 +151,7 @@ fn is_vacuous(findings: &Findings) -> Option<bool> {
 
 /// Whether a counterexample needs lies that the other findings say they do not cover.
 fn needs_further_lies(violated: &Findings, other: &Findings, of: &Verification) -> bool {
-    let is_plain = of.scope.bounds.reductions.is_empty();
+    let is_plain = of.scope.bounds.shortcuts.is_disjoint(&Shortcut::optional());
     verdict(violated) == VIOLATED
         && (has_more_places(violated, other)
             || is_plain && follows_from_further_lies(violated, other))
