@@ -39,6 +39,7 @@ pub use protocols::additions::{
 };
 pub use protocols::bare::bare;
 pub use protocols::bounded::bounded;
+pub use protocols::flow::flow;
 pub use protocols::keyed::{KEY_OF_DATA, KEY_OF_PARTS, keyed};
 pub use protocols::leases::add_leases;
 pub use protocols::located;

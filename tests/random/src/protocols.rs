@@ -9,6 +9,7 @@ use crate::claims::Claims;
 pub mod additions;
 pub mod bare;
 pub mod bounded;
+pub mod flow;
 pub mod keyed;
 pub mod leases;
 pub mod located;

@@ -104,7 +104,7 @@ const FOLLOWING: Comparison =
 const COUNTEREXAMPLES: Comparison =
     Comparison { generate: with_any_end, compare: following::check_counterexamples };
 const SHORTCUTS: Comparison =
-    Comparison { generate: contexts::protocol_with_heads, compare: relations::check_shortcuts };
+    Comparison { generate: with_counted_messages, compare: relations::check_shortcuts };
 const TRUTHS: Comparison = Comparison { generate: formulas, compare: witnesses::truths };
 
 /// A protocol with repeated messages, or with interchangeable replicas.
@@ -133,6 +133,12 @@ fn with_failures(rng: &mut Rng) -> Protocol {
 /// A protocol with any features, or one whose counterexamples often have a cycle.
 fn with_any_end(rng: &mut Rng) -> Protocol {
     if rng.below(3) == 0 { fairness::protocol(rng) } else { contexts::protocol(rng) }
+}
+
+/// A protocol with any features and heads about the whole system, or, since those take much longer,
+/// more often a producer and a consumer.
+fn with_counted_messages(rng: &mut Rng) -> Protocol {
+    if rng.below(3) == 0 { contexts::protocol_with_heads(rng) } else { evc_random::flow(rng) }
 }
 
 /// A protocol with lemmas, or with the proof of a refinement.

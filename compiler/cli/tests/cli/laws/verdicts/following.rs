@@ -53,7 +53,8 @@ pub fn check_simulated_runs(case: &Case) -> Compared<Vec<String>> {
 /// Replays and follows the counterexample to each claim, which may come from a search with a bound.
 /// Returns the kinds of counterexamples.
 pub fn check_counterexamples(case: &Case) -> Compared<Vec<String>> {
-    let is_bounded = case.seed % 3 == 0 && case.input.text().contains("\ncondition inside on ");
+    let is_bounded =
+        case.seed.is_multiple_of(3) && case.input.text().contains("\ncondition inside on ");
     let input = if is_bounded { case.input.bounded_by("inside") } else { case.input.clone() };
     let case = &case.variant(input, "searched");
     let deployment = &configure(case)?;
