@@ -96,7 +96,10 @@ fn make_runs(
     host: &dyn Host,
 ) -> Result<verify::Report> {
     let deployment = &deployment.without_cuts_of_runs();
-    verify::verify_selected(deployment, search, &Selection::all_claims(), host, |_| Ok(()))
+    // A sample of runs cannot show that a claim is vacuous.
+    let mut all = Selection::all_claims();
+    all.is_one_of_several = true;
+    verify::verify_selected(deployment, search, &all, host, |_| Ok(()))
 }
 
 /// Translates the simulation `settings` into the verification settings that produce the mixed runs

@@ -67,7 +67,7 @@ impl Selection {
     /// Selects all claims, ignoring the configuration's list. Commands other than `evc verify` need
     /// this.
     pub(crate) fn all_claims() -> Self {
-        Self { ignores_list: true, is_one_of_several: true, ..Self::default() }
+        Self { ignores_list: true, ..Self::default() }
     }
 
     /// Returns a copy of this selection for each scenario of the configuration. If `only` names

@@ -290,3 +290,14 @@ fn the_caller_can_answer_on_standard_input() {
     assert_eq!((&report["verdict"], ended.status), (&"refused".into(), Some(1)));
     assert_eq!(report["verification"]["verdict"], "no properties");
 }
+
+#[test]
+fn a_vacuous_claim_is_no_success() {
+    let claim = "input never : Int
+        let small = forall e : Event. forall n : Int. never'base observes n @ e => n < 10 ;;
+        guarantee small main";
+    let sketch = Sketch::new("searched-vacuous", &LATCH.replace("main", claim), CLIENTS);
+    let ended = RIGHT.drive(&sketch, "--node a");
+    assert_eq!(ended.status, Some(3), "{}{}", ended.out, ended.err);
+    assert!(ended.out.contains("incomplete: no run tests `small`"), "{}", ended.out);
+}
