@@ -2,6 +2,7 @@
 
 use evc_base::{count_with_noun, join_with_and};
 use evc_deployment::Deployment;
+use evc_deployment::advice::Ending;
 use evc_reference::Verdict;
 use evc_sim::{Claims, REQUESTS_MAX, Run, Settings, Survey, Verdicts};
 
@@ -88,6 +89,15 @@ pub(super) fn run_omissions(
         && !verdicts.is_some_and(|verdicts| verdicts.all().iter().any(is_violated))
     {
         left_out.add_all(&advice::omissions(followed));
+        // Another cycle may have taken the place of the one that is gone.
+        let is_open = |verdict: &Verdict| matches!(verdict, Verdict::NotEvaluated(_));
+        if matches!(followed.ending, Ending::NoCycle | Ending::NotComplete)
+            && verdicts.is_some_and(|verdicts| verdicts.all().iter().any(is_open))
+        {
+            let reason = "a claim is still open; `evc verify` without `--follow` decides it";
+            let description = format!("other ends than that of `{}`", followed.name);
+            left_out.add(Omission::described(OmissionKind::Run, description, reason));
+        }
     }
     left_out
 }

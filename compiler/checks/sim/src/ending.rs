@@ -11,8 +11,9 @@ use evc_deployment::Deployment;
 use evc_deployment::advice::Ending;
 use evc_hir::Fairness;
 use evc_runtime::sim::{Pending, Step, World};
-use evc_runtime::trace::{End, Happening};
+use evc_runtime::trace::{End, Happening, Record};
 use evc_runtime::{Header, Loc, Process, Schema, Value};
+use evc_spec::Forgotten;
 
 /// A message or an action, with the node that takes it.
 type Work = (Loc, Header, Value);
@@ -20,15 +21,24 @@ type Work = (Loc, Header, Value);
 /// The messages that have to arrive, in order, by their ordered link if they are on one.
 type Queues = BTreeMap<Option<(Loc, Loc)>, Vec<Work>>;
 
+/// How far a pass through a cycle may end from the state in which it began.
+#[derive(Clone, Copy)]
+pub(crate) enum Tolerance {
+    /// It has to return to that state.
+    Nothing,
+    /// The data of `[verify.forget]` may differ.
+    Forgotten,
+    /// Another engine has shown that it returns.
+    Anything,
+}
+
 /// Tests a run for the end of a trace whose steps it takes.
 pub(crate) struct EndTest<'a, P> {
     deployment: &'a Deployment,
     end: End,
     /// The IDs of the clients' requests.
     requests: Range<u64>,
-    /// Whether a pass through the cycle counts as returning to its first state, although the
-    /// processes differ.
-    trusts_states: bool,
+    tolerance: Tolerance,
     /// The pass through the cycle, once it has begun.
     pass: Option<Pass<'a, P>>,
 }
@@ -38,9 +48,9 @@ impl<'a, P: Process> EndTest<'a, P> {
         deployment: &'a Deployment,
         end: End,
         requests: Range<u64>,
-        trusts_states: bool,
+        tolerance: Tolerance,
     ) -> Self {
-        Self { deployment, end, requests, trusts_states, pass: None }
+        Self { deployment, end, requests, tolerance, pass: None }
     }
 
     /// Notes that `world` is about to take the step of the trace with the number `step`.
@@ -71,7 +81,7 @@ impl<'a, P: Process> EndTest<'a, P> {
             (End::Cycle { .. }, None) => Err(Ending::NoCycle),
             (End::Cycle { .. }, Some(pass)) => match pass.ending(world) {
                 Ending::Kept => Ok(End::Cycle { first: pass.first_step }),
-                Ending::OtherState if self.trusts_states => {
+                Ending::OtherState if pass.is_within(self.tolerance, world) => {
                     Ok(End::Cycle { first: pass.first_step })
                 }
                 ending => Err(ending),
@@ -127,8 +137,10 @@ struct Pass<'a, P> {
     first_step: u64,
     first_processes: Vec<Option<P>>,
     first_queues: Queues,
-    /// The IDs of the clients' requests. A client of a cycle can always send another one.
+    /// The IDs of the clients' requests.
     requests: Range<u64>,
+    /// Whether a request has arrived that no client can repeat for ever.
+    uses_up_requests: bool,
     /// The messages in flight before the current step.
     in_flight: Vec<Pending>,
     /// The messages that have arrived or were lost, and the actions that were taken.
@@ -151,6 +163,7 @@ impl<'a, P: Process> Pass<'a, P> {
             first_processes: processes(world),
             first_queues: Queues::new(),
             requests,
+            uses_up_requests: false,
             in_flight: world.pending(),
             taken: BTreeSet::new(),
             owed: fair_actions(world, deployment),
@@ -163,6 +176,8 @@ impl<'a, P: Process> Pass<'a, P> {
     fn record_step<S: Schema<Msg = P::Msg>>(&mut self, step: &Step, world: &World<P, S>) {
         match step {
             Step::Event(event) => {
+                self.uses_up_requests |= self.requests.contains(&event.message)
+                    && !has_unlimited_client(event, self.deployment);
                 self.taken.insert((event.loc, event.header.clone(), event.value.clone()));
             }
             Step::Incident(incident) => {
@@ -186,7 +201,7 @@ impl<'a, P: Process> Pass<'a, P> {
         let has_kind = |(to, header, _): &Work| {
             queues.values().flatten().any(|other| other.0 == *to && other.1 == *header)
         };
-        if !self.first_queues.values().flatten().all(has_kind) {
+        if self.uses_up_requests || !self.first_queues.values().flatten().all(has_kind) {
             // The next pass would lack a message.
             return Ending::NoCycle;
         }
@@ -195,6 +210,31 @@ impl<'a, P: Process> Pass<'a, P> {
         }
         let mut due = queues.values().flatten().chain(self.owed.keys());
         if due.all(|work| self.taken.contains(work)) { Ending::Kept } else { Ending::NoCycle }
+    }
+
+    /// Returns whether the pass, which has ended in `world`, differs only within `tolerance`.
+    fn is_within<S: Schema<Msg = P::Msg>>(
+        &self,
+        tolerance: Tolerance,
+        world: &World<P, S>,
+    ) -> bool {
+        let forget = &self.deployment.configuration.forget;
+        let is_forgotten = |name: &str| {
+            forget.iter().any(|(it, _)| matches!(it, Forgotten::Class(class) if class == name))
+        };
+        let kept_variables = |processes: &[Option<P>]| {
+            let mut variables: Vec<_> = processes.iter().flatten().flat_map(P::state).collect();
+            variables.retain(|(name, _)| !is_forgotten(name));
+            variables
+        };
+        match tolerance {
+            Tolerance::Nothing => false,
+            Tolerance::Forgotten => {
+                !forget.is_empty()
+                    && kept_variables(&self.first_processes) == kept_variables(&processes(world))
+            }
+            Tolerance::Anything => true,
+        }
     }
 
     fn queues<S: Schema<Msg = P::Msg>>(&self, world: &World<P, S>) -> Queues {
@@ -208,6 +248,16 @@ impl<'a, P: Process> Pass<'a, P> {
         }
         queues
     }
+}
+
+/// Returns whether a client without `times` sends requests like that of `event`.
+fn has_unlimited_client(event: &Record, deployment: &Deployment) -> bool {
+    let headers = deployment.headers();
+    let clients = deployment.configuration.clients.iter().filter(|it| it.times.is_none());
+    clients.flat_map(|client| &client.requests).any(|request| {
+        let header = request.message.as_ref().and_then(|(id, _)| headers.get(id.0 as usize));
+        header == Some(&event.header) && request.to.as_deref() == Some(event.loc.name())
+    })
 }
 
 /// Returns whether the messages `first` are in flight `again`. Without an order, further copies may

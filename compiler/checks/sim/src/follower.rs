@@ -86,13 +86,21 @@ impl<'a, P: Process> Follower<'a, P> {
             End::Cycle { first } if !self.followed.has_taken_all_from(first as usize) => {
                 Err(Ending::NoCycle)
             }
-            End::Unstated if self.advice.has_pending && !is_complete(world, self.deployment) => {
-                Err(Ending::Unstated)
-            }
+            End::Unstated if self.has_open_end(world) => Err(Ending::Unstated),
             _ => self.end_test.finish(world),
         };
         self.followed.ending = end.err().unwrap_or(Ending::Kept);
         end.ok().filter(|end| end.is_known())
+    }
+
+    /// Returns whether the run in `world` goes on in a way that a trace without an end leaves open:
+    /// its messages have to arrive, or it could end but offers an action.
+    fn has_open_end<S: Schema<Msg = P::Msg>>(&self, world: &World<P, S>) -> bool {
+        if is_complete(world, self.deployment) {
+            !world.offered().is_empty()
+        } else {
+            self.advice.has_pending
+        }
     }
 
     /// Before the advised step `kind`, delivers a pending boot or restart message to its node, if

@@ -11,7 +11,7 @@ use evc_runtime::trace::{Choice, End, Happening, Posted, Trace, Written};
 use evc_runtime::{Header, Loc, Process, Schema};
 
 use crate::adversary::{Adversary, Scheme};
-use crate::ending::EndTest;
+use crate::ending::{EndTest, Tolerance};
 use crate::error::{Outcome, SimError, invalid_input_error};
 use crate::follower::Follower;
 use crate::injection::Injector;
@@ -264,10 +264,10 @@ impl Simulation<'_> {
     }
 
     /// Returns the test that a replay has the `end` of its trace. All its steps are those of the
-    /// trace, so a configuration with `[verify.forget]` can vouch for the states of a cycle.
+    /// trace, so `[verify.forget]` can vouch for the data that it forgets.
     fn end_test_for_replay<P: Process>(&self, end: End, injector: &Injector) -> EndTest<'_, P> {
-        let trusts_states = self.knows_cycle || !self.deployment.configuration.forget.is_empty();
-        EndTest::new(self.deployment, end, injector.requests.clone(), trusts_states)
+        let tolerance = if self.knows_cycle { Tolerance::Anything } else { Tolerance::Forgotten };
+        EndTest::new(self.deployment, end, injector.requests.clone(), tolerance)
     }
 
     /// Builds the run in which the attacker's `deliveries` are performed in order.
@@ -308,7 +308,8 @@ impl Simulation<'_> {
         let mut advised_end = None;
         if let Some(advice) = self.advice {
             let requests = injector.requests.clone();
-            let end_test = EndTest::new(self.deployment, advice.end, requests, self.knows_cycle);
+            let tolerance = if self.knows_cycle { Tolerance::Anything } else { Tolerance::Nothing };
+            let end_test = EndTest::new(self.deployment, advice.end, requests, tolerance);
             let mut follower = Follower::new(advice, self.deployment, &world, end_test)?;
             while world.steps() < self.settings.steps
                 && let Some(step) = follower.step(&mut world)

@@ -161,7 +161,7 @@ pub enum Ending {
     NoCycle,
     /// The steps of the cycle are possible, but do not return to the state in which they began.
     OtherState,
-    /// More has to happen after the trace, but it does not say how its run goes on.
+    /// More can happen after the trace, but it does not say how its run goes on.
     Unstated,
 }
 
