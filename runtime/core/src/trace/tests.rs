@@ -108,7 +108,7 @@ fn what_is_no_trace_is_refused() {
     let event = "{\"step\":0,\"event\":0,\"loc\":\"n1\",\"cause\":null}\n";
     assert_eq!(Written::read(event), Err(TraceError::Old));
     assert_eq!(Written::read("{\"summary\":{\"events\":0}}"), Err(TraceError::Old));
-    assert_eq!(Written::read("{\"trace\":{\"version\":7}}"), Err(TraceError::Version(7)));
+    assert_eq!(Written::read("{\"trace\":{\"version\":8}}"), Err(TraceError::Version(8)));
 }
 
 #[test]
