@@ -5,6 +5,7 @@
 //! which choices are possible and which messages are in flight.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::{iter, slice};
 
 use evc_deployment::history::Journal;
 use evc_deployment::posted_from_message;
@@ -119,7 +120,7 @@ impl Setup<'_> {
         let mut first_steps = Vec::new();
         let all = [choices, afterwards].concat();
         for (at, choice) in choices.iter().enumerate() {
-            let choice = &simulation.unmerged_choice(choice);
+            let choice = &unmerged_choice(choice, &simulation.state);
             let Some(first) = simulation.apply_choice(choice, &all[at + 1..])? else {
                 continue;
             };
@@ -241,23 +242,6 @@ impl<'a> GuidedSimulation<'a> {
         offer.map(|offer| offer.place)
     }
 
-    /// Translates a `choice` of a search into the corresponding choice in this simulation. A search
-    /// that merges equal messages may treat a message as already delivered, although a copy is
-    /// still due here.
-    fn unmerged_choice(&self, choice: &Choice<Message>) -> Choice<Message> {
-        let due = |flight: &Flight<Message>| {
-            let due = Flight { turn: DeliveryConstraint::Free, ..flight.clone() };
-            let is_due =
-                flight.turn == DeliveryConstraint::Again && self.copies_in_flight(&due) > 0;
-            if is_due { due } else { flight.clone() }
-        };
-        match choice {
-            Choice::Deliver(flight) => Choice::Deliver(due(flight)),
-            Choice::Lose(flight) => Choice::Lose(due(flight)),
-            other => other.clone(),
-        }
-    }
-
     /// The number of copies of a message that are in flight in the system.
     fn copies_in_flight(&self, flight: &Flight<Message>) -> u64 {
         self.state.in_flight().filter(|(other, _)| *other == flight).map(|(_, count)| count).sum()
@@ -365,10 +349,6 @@ impl<'a> GuidedSimulation<'a> {
         choice: &Choice<Message>,
         later: &[Choice<Message>],
     ) -> Vec<trace::Choice> {
-        // In the simulator, a message that stays in flight is duplicated if it is needed again.
-        let network = self.system.network();
-        let stays =
-            |it| network.keeps(it) && self.copies_in_flight(it) == 1 && is_needed_later(it, later);
         match choice {
             Choice::Deliver(flight) if flight.turn.is_request() => {
                 vec![trace::Choice::Deliver(self.take_request_id(flight))]
@@ -379,7 +359,7 @@ impl<'a> GuidedSimulation<'a> {
                 let boot = boots.next().expect("a node that boots has a boot message");
                 vec![trace::Choice::Deliver(boot.message)]
             }
-            Choice::Deliver(flight) if !stays(flight) => {
+            Choice::Deliver(flight) if !self.leaves_duplicate(flight, later) => {
                 vec![trace::Choice::Deliver(self.find_message_id(flight))]
             }
             Choice::Act(loc, action) => {
@@ -400,6 +380,41 @@ impl<'a> GuidedSimulation<'a> {
                 vec![trace::Choice::Crash(*loc), trace::Choice::Recover(*loc, recovery)]
             }
         }
+    }
+
+    /// Decides whether the simulator duplicates `flight` as it arrives, which it does if the
+    /// message stays in flight and is needed again. A duplicate is spare if an equal message is
+    /// sent in time: one of the two would be left at the end, so only a later variant has it.
+    fn leaves_duplicate(&mut self, flight: &Flight<Message>, later: &[Choice<Message>]) -> bool {
+        let network = self.system.network();
+        let is_last = network.keeps(flight) && self.copies_in_flight(flight) == 1;
+        if !is_last || !is_needed_later(flight, later) {
+            return false;
+        }
+        let is_spare = network.expects && self.is_sent_again(flight, later);
+        !is_spare || self.choose_variant(2) == 1
+    }
+
+    /// Returns whether `flight`, once it has arrived, is sent again before a `later` choice needs
+    /// it.
+    fn is_sent_again(&self, flight: &Flight<Message>, later: &[Choice<Message>]) -> bool {
+        let delivery = Choice::Deliver(flight.clone());
+        let is_unrelated = |it: &&Choice<Message>| !is_needed_later(flight, slice::from_ref(it));
+        let mut state = self.state.clone();
+        iter::once(&delivery).chain(later.iter().take_while(is_unrelated)).any(|choice| {
+            if let Some(taken) = self.system.take_choice(&state, &unmerged_choice(choice, &state)) {
+                state = taken.state;
+            }
+            due_copy(flight, &state).is_some()
+        })
+    }
+
+    /// Returns which of `count` possibilities the requested variant takes next, and records that.
+    fn choose_variant(&mut self, count: usize) -> usize {
+        let chosen =
+            self.wanted.get(self.copies.len()).map_or(0, |wanted| *wanted.min(&(count - 1)));
+        self.copies.push(CopyChoice { chosen, count });
+        chosen
     }
 
     /// Returns the simulator's ID of `msg` if a process or a client has sent it to `to`, but the
@@ -431,14 +446,8 @@ impl<'a> GuidedSimulation<'a> {
             self.is_same_message(flight, pending)
                 && causes.insert(pending.cause.map(|cause| cause.event))
         });
-        let mut chosen = 0;
-        if all.len() > 1 && !matches!(flight.turn, DeliveryConstraint::Link(_)) {
-            chosen = self
-                .wanted
-                .get(self.copies.len())
-                .map_or(0, |wanted| *wanted.min(&(all.len() - 1)));
-            self.copies.push(CopyChoice { chosen, count: all.len() });
-        }
+        let has_choice = all.len() > 1 && !matches!(flight.turn, DeliveryConstraint::Link(_));
+        let chosen = if has_choice { self.choose_variant(all.len()) } else { 0 };
         all.get(chosen)
             .expect("the world has every message that is in flight in the system")
             .message
@@ -548,6 +557,33 @@ impl<'a> GuidedSimulation<'a> {
             && flight.lossy == is_lossy
             && has_same_content(self.world.schema(), &flight.msg, pending)
     }
+}
+
+/// Translates a `choice` of a search into the corresponding choice in `state`. A search that merges
+/// equal messages may treat a message as already delivered, although a copy is still due here.
+fn unmerged_choice(
+    choice: &Choice<Message>,
+    state: &State<DifferentialProcess>,
+) -> Choice<Message> {
+    let due = |flight: &Flight<Message>| {
+        let is_again = flight.turn == DeliveryConstraint::Again;
+        let due = is_again.then(|| due_copy(flight, state)).flatten();
+        due.unwrap_or_else(|| flight.clone())
+    };
+    match choice {
+        Choice::Deliver(flight) => Choice::Deliver(due(flight)),
+        Choice::Lose(flight) => Choice::Lose(due(flight)),
+        other => other.clone(),
+    }
+}
+
+/// Returns the copy of `flight` that has yet to arrive in `state`, if there is one.
+fn due_copy(
+    flight: &Flight<Message>,
+    state: &State<DifferentialProcess>,
+) -> Option<Flight<Message>> {
+    let due = Flight { turn: DeliveryConstraint::Free, ..flight.clone() };
+    state.in_flight().any(|(other, _)| *other == due).then_some(due)
 }
 
 /// Returns whether one of the `later` choices needs a copy of the message `flight`.
