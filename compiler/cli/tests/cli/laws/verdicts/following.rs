@@ -11,7 +11,7 @@ use evc_options::verify::Arguments;
 use evc_reference::{Claim, Run, Verdict};
 use evc_runtime::rng::Rng;
 use evc_runtime::trace;
-use evc_verify::{Conclusion, End, Found};
+use evc_verify::{Conclusion, End, Found, Status};
 
 use super::case::{Case, Compared};
 use super::laws::pick;
@@ -84,6 +84,13 @@ pub fn check_counterexamples(case: &Case) -> Compared<Vec<String>> {
         let findings = &report.cases()[0].findings;
         let followed = findings.followed.as_ref().expect("the runs have followed a trace");
         let is_exact = followed.skipped.is_empty() && followed.added_requests == 0;
+        // A claim that no event can fulfil is false only once a run ends, and perhaps none does.
+        let goes_on = found.trace.end() == trace::End::Unstated
+            && found.end == End::Any
+            && matches!(findings.claims[0].status, Status::NotEvaluated(_));
+        if is_exact && goes_on {
+            continue;
+        }
         if !is_exact || findings.conclusion() != Conclusion::Violated {
             let command = mixed.command(&options);
             return Err(format!("{name} is not found again\n{report}  {command}"));
@@ -100,15 +107,20 @@ pub fn check_counterexamples(case: &Case) -> Compared<Vec<String>> {
     Ok(words.into_iter().map(str::to_owned).collect())
 }
 
-/// Whether the counterexample is about an argument of a class that only another run has. A trace
-/// does not have that value, so no command that reads the trace tries it.
+/// Whether the counterexample needs a value that only another run has: an argument of a class, or
+/// the value of a variable that no event restricts. A trace does not have that value, so no command
+/// that reads the trace tries it.
 fn needs_value_of_another_run(verification: &Verification, found: &Found) -> bool {
     let Some((claim, violation)) = &found.claim else { return false };
     let Verification { scope, reference, .. } = verification;
     let run = Run::of(&found.trace).expect("it was simulated");
-    let run = run.among(scope.deployment.config.internal());
-    violation.variables.iter().any(|(name, _)| name == "k")
-        && !matches!(reference.judge(&run, &[*claim])[..], [Verdict::Violated(_)])
+    // The search cuts a trace only if the definition, with the values that it knows, is violated.
+    let is_cut = found.trace.end() == trace::End::Cut;
+    let run = run.among(scope.deployment.config.internal()).with_cut(is_cut);
+    let has_argument = violation.variables.iter().any(|(name, _)| name == "k");
+    let judge = |run: &Run| reference.judge(run, &[*claim]).remove(0);
+    !matches!(judge(&run), Verdict::Violated(_))
+        && (has_argument || is_cut || judge(&run.ended([])).is_refusal())
 }
 
 fn configure(case: &Case) -> Compared<Deployment> {
