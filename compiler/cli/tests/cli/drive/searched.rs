@@ -295,7 +295,8 @@ fn the_caller_can_answer_on_standard_input() {
 fn a_vacuous_claim_is_no_success() {
     let claim = "input never : Int
         let small = forall e : Event. forall n : Int. never'base observes n @ e => n < 10 ;;
-        guarantee small main";
+        guarantee small
+        invariant is_flag on s in Latch'state == s or !s ;; main";
     let sketch = Sketch::new("searched-vacuous", &LATCH.replace("main", claim), CLIENTS);
     let ended = RIGHT.drive(&sketch, "--node a");
     assert_eq!(ended.status, Some(3), "{}{}", ended.out, ended.err);
