@@ -91,6 +91,8 @@ pub struct Content {
     /// The body as JSON text. It is not converted to a value, because a trace has no types.
     body: String,
     is_signed: bool,
+    /// Whether it was sent with a delay, and so outside the order of its link.
+    pub is_delayed: bool,
 }
 
 impl Content {
@@ -122,6 +124,7 @@ impl Content {
             header: Header::new(tokens),
             body: raw_json_field(object, "value")?.to_owned(),
             is_signed: json.get("signed") == Some(&Json::Bool(true)),
+            is_delayed: json.get("delay").and_then(Json::as_u64).is_some_and(|ms| ms > 0),
         })
     }
 }
@@ -333,8 +336,9 @@ impl Reader<'_> {
                 StepKind::Lie(self.node_in_field(json, "liar")?, lie)
             }
             Choice::Deliver(number) => {
-                let from = self.find_originating_send(json)?.map(|(from, _)| from);
-                let (to, content) = self.record_event(line, json)?;
+                let (from, sent) = self.find_originating_send(json)?.unzip();
+                let (to, mut content) = self.record_event(line, json)?;
+                content.is_delayed = sent.is_some_and(|sent| sent.is_delayed);
                 if from.is_none() {
                     self.arrived.insert(number, content.clone());
                 }

@@ -10,7 +10,7 @@ use evc_interp::{Message, Messages};
 use evc_runtime::rng::Rng;
 use evc_runtime::trace::{End, Posted};
 use evc_runtime::{Loc, Process, Schema};
-use evc_search::{Choice, Lie, Pending, System, Transition, Walk, Work};
+use evc_search::{Choice, DeliveryConstraint, Lie, Pending, System, Transition, Walk, Work};
 
 use super::runner::Operation;
 use crate::system::process::DifferentialProcess;
@@ -263,7 +263,8 @@ impl<'a> Follower<'a> {
     }
 
     /// Returns the index of the oldest possible pending message with the same sender, receiver and
-    /// header as `recorded`. A message that also has the same body is preferred.
+    /// header as `recorded`. A message that also has the same body is preferred, and then one that
+    /// keeps the order of its link if the recorded one does.
     fn find_pending_match(
         &self,
         recorded: &RecordedMessage,
@@ -275,18 +276,18 @@ impl<'a> Follower<'a> {
             Some(sender) => Some(self.walk.node_index(sender)?),
             None => None,
         };
-        let mut oldest = None;
-        for (index, job) in self.walk.pending().iter().enumerate() {
-            let Some(flight) = job.flight() else { continue };
+        let matches = self.walk.pending().iter().enumerate().filter_map(|(index, job)| {
+            let flight = job.flight()?;
             let has_header = *self.schema.header(&flight.msg) == content.header;
-            if job.to == to && job.from == from && has_header && is_possible(index) {
-                if content.matches_body_and_signing(&flight.msg.body, flight.msg.authentic) {
-                    return Some(index);
-                }
-                oldest = oldest.or(Some(index));
-            }
-        }
-        oldest
+            let is_match = job.to == to && job.from == from && has_header && is_possible(index);
+            is_match.then_some((index, flight))
+        });
+        let best = matches.min_by_key(|(_, flight)| {
+            let has_body = content.matches_body_and_signing(&flight.msg.body, flight.msg.authentic);
+            let is_ordered = matches!(flight.turn, DeliveryConstraint::Link(_));
+            (!has_body, is_ordered == content.is_delayed)
+        });
+        best.map(|(index, _)| index)
     }
 
     /// Returns the index of an initial message to `to` that no later step delivers. A trace does
