@@ -129,7 +129,6 @@ def go(count: str) -> str:
 # For each language: the files of the client and of the program, the program, its checker and its command.
 client_file, program_file, program, checker, command = {
     "python": ("echo.py", "main.py", python, "mypy --strict main.py", "python3 main.py"),
-    "python-tagged": ("echo.py", "main.py", python, "mypy --strict main.py", "python3 main.py"),
     "typescript": ("echo.ts", "main.mts", typescript, "tsc --strict --module node20 --types node main.mts", "node main.mjs"),
     "go": ("echo/echo.go", "main.go", go, "go vet ./...", "go run ."),
 }[language]

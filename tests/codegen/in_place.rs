@@ -24,6 +24,11 @@ evc_runtime::params! {
     client: "Loc",
 }
 
+impl Params {
+    /// The constructors of data types, which a configuration may name.
+    pub const CONSTRUCTORS: &'static [&'static str] = &[];
+}
+
 /// The record `Store`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Store { pub last: i64, pub log: Vec<i64>, pub index: Map<i64, i64> }

@@ -30,6 +30,11 @@ evc_runtime::params! {
     client: "Loc",
 }
 
+impl Params {
+    /// The constructors of data types, which a configuration may name.
+    pub const CONSTRUCTORS: &'static [&'static str] = &[];
+}
+
 /// The record `Ring`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Ring { pub epoch: i64, pub succ: Loc, pub voted: bool, pub elected: bool }

@@ -27,6 +27,11 @@ evc_runtime::params! {
     client: "Loc",
 }
 
+impl Params {
+    /// The constructors of data types, which a configuration may name.
+    pub const CONSTRUCTORS: &'static [&'static str] = &[];
+}
+
 /// The messages.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Msg {

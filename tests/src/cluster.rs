@@ -4,12 +4,12 @@
 //! could not be reached in time, the test starts another epoch.
 
 use std::fs::{self, File};
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::atomic::{AtomicU16, Ordering};
 use std::thread::sleep;
 use std::time::Duration;
+
+pub use evc_cluster::free_port;
 
 use crate::command::{SPEC, folder, root, run};
 
@@ -24,21 +24,6 @@ const EPOCHS_MAX: usize = 10;
 
 /// The nodes of the ring.
 pub const NODES: [&str; 3] = ["n1", "n2", "n3"];
-
-/// The next candidate, below the ports that systems use for outgoing connections.
-static NEXT_PORT: AtomicU16 = AtomicU16::new(0);
-
-/// A port that is free and not used by another test of this program.
-pub fn free_port() -> u16 {
-    // Programs that run at the same time start with different ports.
-    let offset = u16::try_from(std::process::id() % 80).unwrap_or_default() * 100;
-    loop {
-        let port = 20_000 + offset + NEXT_PORT.fetch_add(1, Ordering::Relaxed);
-        if TcpListener::bind(("127.0.0.1", port)).is_ok() {
-            return port;
-        }
-    }
-}
 
 /// Waits until `look` returns a value.
 pub fn wait_for<T>(what: &str, look: impl FnMut() -> Option<T>) -> T {

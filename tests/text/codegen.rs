@@ -189,8 +189,6 @@ fn a_module_has_the_idioms_of_rust() {
         if view < s.view || number < 0
         return;
         self.undo.insert_in_batches(number, Slot { view, cmds: Vec::new() }, &mut s.batches);
-        fn contains(&self, key: &K) -> bool
-        if is_next || !self.contains(&key)
     "#]]
     .assert_eq(&lines_of_example(text, &words));
 }

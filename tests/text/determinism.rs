@@ -24,7 +24,6 @@ fn made_in(folder: &str) -> Vec<(&'static str, String)> {
         ("types", evc_driver::dump::types(&spec.analysis)),
         ("message automata", evc_driver::dump::ir(&spec.system)),
         ("Rust", rust.module()),
-        ("declaration", rust.declaration()),
         ("interpreted trace", scenario.interpret(&spec).trace.to_json_lines()),
         ("reference trace", scenario.refer(&spec).trace.to_json_lines()),
     ];

@@ -215,27 +215,17 @@ fn sources(folder: &str, files: &[Text]) -> Vec<(Module, syn::File)> {
 }
 
 #[test]
-fn files_do_not_use_each_other_in_circles() {
+fn neither_files_nor_folders_use_each_other_in_circles() {
     let files = rust_files();
     let mut found = Vec::new();
     for package in packages() {
         let folder = package.folder;
-        let circles = circles(&uses(&sources(&folder, &files)));
-        found.extend(circles.into_iter().map(|circle| format!("{folder}: {circle}")));
+        let uses = uses(&sources(&folder, &files));
+        for (kind, uses) in [("files", &uses), ("folders", &folder_uses(&uses))] {
+            found.extend(circles(uses).iter().map(|circle| format!("{folder}, {kind}: {circle}")));
+        }
     }
-    assert!(found.is_empty(), "these files use each other in circles:\n{}", found.join("\n"));
-}
-
-#[test]
-fn folders_do_not_use_each_other_in_circles() {
-    let files = rust_files();
-    let mut found = Vec::new();
-    for package in packages() {
-        let folder = package.folder;
-        let circles = circles(&folder_uses(&uses(&sources(&folder, &files))));
-        found.extend(circles.into_iter().map(|circle| format!("{folder}: {circle}")));
-    }
-    assert!(found.is_empty(), "these folders use each other in circles:\n{}", found.join("\n"));
+    assert!(found.is_empty(), "these use each other in circles:\n{}", found.join("\n"));
 }
 
 /// Parses `text` as the file at `path` in `src`.

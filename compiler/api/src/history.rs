@@ -54,16 +54,8 @@ pub struct Report {
 ///
 /// # Errors
 /// If the file cannot be read, contains no call, or contains a call that the object does not
-/// support.
-pub fn check(files: &dyn Files, object: Object, path: &Path) -> Result<Report> {
-    check_with(files, object, path, &Settings::default())
-}
-
-/// Checks a history for linearizability like [`check`], with explicit `settings`.
-///
-/// # Errors
-/// As for [`check`], and if the initial value is not valid for the object.
-pub fn check_with(
+/// support, or if the initial value is not valid for the object.
+pub fn check(
     files: &dyn Files,
     object: Object,
     path: &Path,

@@ -7,9 +7,9 @@ use std::sync::Arc;
 use evc_base::{Diagnostic, SourceMap};
 use evc_deployment::Deployment;
 use evc_ir::System;
-use evc_prove::Solver;
 use evc_runtime::remote::Remote;
 use evc_search::{Coverage, Disk, Limit, Progress};
+use evc_solver::Solver;
 use evc_verify::{Bounds, Meter, Round, Supervisor};
 
 use crate::error::{Diagnostics, Error, Result};

@@ -4,11 +4,11 @@ use evc_deduce::{Refutation, Refuter};
 use evc_deployment::Deployment;
 use evc_driver::{Analysis, Files};
 use evc_hir::{Expr, ExprKind};
-use evc_prove::Task;
 use evc_reference::{Claim, Reference, Run, Verdict, spelling};
 use evc_runtime::text::Spelling;
 use evc_runtime::trace::Trace;
 use evc_runtime::{Loc, Value};
+use evc_solver::Task;
 use evc_verify::FalseLemma;
 
 use crate::deployment::reload_configuration;

@@ -38,11 +38,6 @@
 //! The library has no files, clock or output of its own. A [`Specification`] reads the [`Files`]
 //! from which it was loaded, and a [`Host`] supplies the rest. The library starts threads only if
 //! the host offers several, or to get a large stack; on WebAssembly it starts none.
-//!
-//! A program that compiles with one release of this crate compiles with all later releases. This
-//! guarantee includes the types of other evc crates that this crate re-exports or uses in its
-//! signatures. There is one limit: for the compiler's representations, such as `Hir` and `System`,
-//! only the names are stable. Pass such a value on without inspecting it.
 
 mod advice;
 mod answer;
@@ -77,8 +72,8 @@ pub use evc_chart::Palette;
 pub use evc_chart::sequence::Chart;
 pub use evc_config::Failures;
 pub use evc_driver::{Disk, Files, Memory};
-pub use evc_prove::Solver;
 pub use evc_runtime::trace::Trace;
+pub use evc_solver::Solver;
 pub use host::{Host, Plain};
 pub use left_out::{LeftOut, Omission, OmissionKind};
 pub use prove::prove;

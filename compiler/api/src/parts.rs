@@ -1,12 +1,12 @@
 //! Searches that run in parts on several machines.
 //!
-//! Each [`Part`] prints a line with its results, and [`sum`] combines these lines.
+//! Each [`Part`] prints a line with its results, and [`join()`] combines these lines.
 
 mod arguments;
 mod join;
 mod mixed_tally;
 mod part;
 
-pub use join::{Joined, Sum, join, sum};
+pub use join::{Joined, join};
 pub use mixed_tally::MixedTally;
 pub use part::{Origin, Part};

@@ -3,8 +3,7 @@
 //! [`prove`] compares the `compiled` automata with their classes, proves the claims by induction,
 //! and learns lemmas if the specification has no proof. A short search, the `trial`, then looks for
 //! a run that violates a proved claim. A second search looks for a run that violates an unproved
-//! claim. [`prove_draft`] first checks the lemmas on simulated `runs`, and can try a part of a
-//! proof.
+//! claim. Before all that, the lemmas of a proof file are checked on simulated `runs`.
 
 mod breach;
 mod chart;
@@ -21,8 +20,9 @@ mod trial;
 mod verdicts;
 
 pub use compiled::{Compared, Lowering};
-pub use evc_prove::{Findings, Judgement, Sameness, Verdict};
+pub use evc_prove::Sameness;
+pub use evc_solver::{Findings, Judgement, Verdict};
 pub use report::{Learned, Report, Section};
-pub use steps::{Draft, Settings, prove, prove_draft, prove_each};
+pub use steps::{Settings, prove};
 
 pub use crate::proof::misplaced_word;

@@ -4,6 +4,7 @@
 use std::io::{self, BufRead, BufReader, Read};
 use std::path::Path;
 
+use evc_config::encoding::decoded;
 use evc_conform::LINE_BYTES_MAX;
 use evc_driver::Files;
 use flate2::bufread::MultiGzDecoder;
@@ -70,14 +71,11 @@ pub fn for_each_line(
 ) -> Result {
     let failed = |error: io::Error| unreadable(path, &error);
     let mut input = files.reader(path).map_err(failed)?;
-    let start = input.fill_buf().map_err(failed)?;
-    // The byte order mark of UTF-16, which PowerShell writes.
-    if start.starts_with(&[0xff, 0xfe]) && path != Path::new("-") {
-        input = Box::new(io::Cursor::new(files.text(path)?));
-    } else if start.starts_with(GZIP) {
+    if input.fill_buf().map_err(failed)?.starts_with(GZIP) {
         input = decompress_gzip(path, input)?;
     }
     check_plain(path, input.fill_buf().map_err(failed)?)?;
+    let mut input = BufReader::new(decoded(input));
     let mut line = Vec::new();
     for number in 1.. {
         line.clear();

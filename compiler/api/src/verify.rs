@@ -2,7 +2,7 @@
 //!
 //! [`verify`] searches the reachable states for a run that violates a claim, or that reaches a
 //! goal. Its [`Report`] has a [`Case`] for each set of Byzantine nodes, or a single case if there
-//! are none. [`follow`] makes mixed runs that are guided by a trace. [`agree`] compares generated
+//! are none. [`agree`] compares generated
 //! Rust with the interpreter in the same states.
 //!
 //! Reading order: `settings` and `selection` resolve what to check, `search` runs the cases one
@@ -53,8 +53,8 @@ pub(crate) use inherited::inherited_omissions;
 pub(crate) use json::Search as SearchJson;
 pub(crate) use mixed::describe_coverage as mixed_coverage;
 pub use report::{Abandoned, Report};
-pub use search::{find, follow, verify, verify_each, verify_selected};
-pub use selection::Selection;
+pub use search::{find, verify};
+pub use selection::OTHERS_SELECTED;
 pub use settings::{Engine, Question, Settings, Task};
 pub use skipped_files::skipped_files;
 pub(crate) use steps::{NodeSteps, collect_node_steps};

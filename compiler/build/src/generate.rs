@@ -37,14 +37,10 @@ pub fn generate_module(path: &Path, reads: &mut dyn FnMut(&str)) -> Result<Gener
     };
     let system = evc_driver::lower(&analysis).map_err(refused)?;
     let rust = evc_codegen::generate(&system, &analysis.sources).map_err(refused)?;
-    let mut warnings = report(&analysis.diagnostics, Format::Short);
-    for warning in rust.name_warnings() {
-        warnings += &format!("{name}: warning: {warning}\n");
-    }
     Ok(Generated {
         stem: stem.to_owned(),
         text: rust.in_place(|usual| evc_driver::lower_keeping_functions(&analysis, usual)).items(),
-        warnings,
+        warnings: report(&analysis.diagnostics, Format::Short),
     })
 }
 

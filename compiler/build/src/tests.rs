@@ -98,18 +98,3 @@ fn miette_shows_the_place_and_the_fix_of_each_mistake() {
     }
     std::fs::remove_dir_all(folder).unwrap();
 }
-
-/// Programs have been written against these names, and no stored module tells whether this one has.
-#[test]
-fn a_displaced_type_keeps_its_released_name_with_a_warning() {
-    let folder = folder("displaced");
-    let text = r"type Move = {shard : Int; epoch : Int}
-        input move : {client : Loc; shard : Int}
-        output begun : Move
-        main (\_. \m. {begun'send m.client {shard := m.shard; epoch := 1}}) o move'base";
-    let generated = crate::generate::generate_module(&spec(&folder, text), &mut |_| {}).unwrap();
-    assert!(generated.warnings.contains("the type `Move` is `Move2`"), "{}", generated.warnings);
-    let module = std::fs::read_to_string(generated.write(&folder).unwrap()).unwrap();
-    assert!(module.contains("pub struct Move2 { pub shard: i64, pub epoch: i64 }"), "{module}");
-    std::fs::remove_dir_all(folder).unwrap();
-}

@@ -6,6 +6,8 @@ use std::collections::BTreeSet;
 use evc_deployment::columns::{columns, printable};
 use evc_deployment::contrast::{Widths, shorten_together, shortened};
 
+use crate::markup::escape_xml;
+
 /// The width limits for shortening labels.
 const LABEL_WIDTHS: Widths = Widths { shared: 60, differing: 60, distinct: 100 };
 
@@ -97,9 +99,7 @@ pub fn render_text(intervals: &[Interval]) -> String {
 /// ends last is highlighted.
 pub fn render_svg(title: &str, intervals: &[Interval], notes: &[String]) -> String {
     let Layout { rows, steps } = Layout::from_intervals(intervals);
-    let escaped = |text: &str| {
-        printable(text).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
-    };
+    let escaped = |text: &str| escape_xml(&printable(text));
     let left = MARGIN + CHARACTER * rows.first().map_or(0, |(cells, ..)| columns(cells));
     let right = left + STEP * steps;
     let longest = notes.iter().map(|note| columns(note)).fold(columns(title), usize::max);

@@ -7,6 +7,7 @@
 pub mod graph;
 pub mod intervals;
 pub mod machine;
+mod markup;
 mod palette;
 pub mod sequence;
 

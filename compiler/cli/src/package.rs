@@ -17,7 +17,7 @@ pub use compile::{compile, has_cargo};
 pub use files::Files;
 pub use lock::lock;
 pub use origin::with_origin;
-pub use project::adapt_to_project_runtime;
+pub use project::{check_project_runtime, renew_project_runtime};
 pub use runtime::runtime_files;
 pub use watch::cargo_instructions;
 
@@ -68,7 +68,8 @@ pub fn manifest(name: &str, features: &[&str]) -> String {
 
 /// The dependencies that are not on the path of messages: they only read the configuration, log, or
 /// serve HTTP.
-const COLD: [&str; 15] = [
+const COLD: [&str; 17] = [
+    "encoding_rs",
     "evc-base",
     "evc-config",
     "http",
@@ -79,6 +80,7 @@ const COLD: [&str; 15] = [
     "nu-ansi-term",
     "sharded-slab",
     "signal-hook-registry",
+    "strsim",
     "toml",
     "toml_datetime",
     "toml_parser",
@@ -155,7 +157,8 @@ pub fn takeover_main_source(specification: &str, head: &str, origin: &str) -> St
          use std::process::ExitCode;\n\n\
          evc_net::program!(Specification, {specification:?}, spec);\n\
          evc_net::program!(Old, {origin:?}, old);\n\n\
-         fn main() -> ExitCode {{\n    evc_net::node_main_from::<Specification, Old>()\n}}\n"
+         fn main() -> ExitCode {{\n    \
+         evc_net::NodeMain::of::<Specification>().predecessor::<Old>().run()\n}}\n"
     )
 }
 

@@ -1,66 +1,18 @@
 //! Reads lines from standard input: typed, piped, or from a saved script.
 
-use std::io::{BufRead, Cursor, Error, ErrorKind, Read, Result};
+use std::io::{self, BufRead, BufReader, IsTerminal};
 
-use evc_runtime::encoding::decode;
+use evc_config::encoding::decoded;
 
-#[cfg(test)]
-mod tests;
+/// The length of the longest byte-order mark.
+const MARK_BYTES: usize = 3;
 
-/// Reads lines, without a byte order mark. UTF-16 text is read completely before the first line is
-/// returned: it comes from a file, so no user is waiting for answers.
-pub struct Script<R> {
-    input: R,
-    /// The decoded text, if the input is UTF-16.
-    decoded: Option<Cursor<Vec<u8>>>,
-    has_begun: bool,
-}
-
-impl<R: BufRead> Script<R> {
-    /// Reads from the start of an input.
-    pub fn new(input: R) -> Self {
-        Self { input, decoded: None, has_begun: false }
+/// Returns the lines of standard input. Waits for the first bytes of a pipe.
+pub fn open_script() -> io::Result<Box<dyn BufRead>> {
+    let mut input = io::stdin().lock();
+    // The decoder would wait for a whole mark, while the sender of `1\n` waits for the answer.
+    if input.is_terminal() || input.fill_buf()?.len() < MARK_BYTES {
+        return Ok(Box::new(input));
     }
-
-    /// Skips a UTF-8 byte order mark, or decodes the whole input if it begins with a UTF-16 mark.
-    fn handle_byte_order_mark(&mut self) -> Result<()> {
-        self.has_begun = true;
-        let start = self.input.fill_buf()?;
-        if start.starts_with(&[0xef, 0xbb, 0xbf]) {
-            self.input.consume(3);
-        } else if start.starts_with(&[0xff, 0xfe]) || start.starts_with(&[0xfe, 0xff]) {
-            let mut bytes = Vec::new();
-            self.input.read_to_end(&mut bytes)?;
-            let saved = decode(bytes).map_err(|error| Error::new(ErrorKind::InvalidData, error))?;
-            self.decoded = Some(Cursor::new(saved.text.into_bytes()));
-        }
-        Ok(())
-    }
-}
-
-impl<R: BufRead> Read for Script<R> {
-    fn read(&mut self, buffer: &mut [u8]) -> Result<usize> {
-        let length = self.fill_buf()?.read(buffer)?;
-        self.consume(length);
-        Ok(length)
-    }
-}
-
-impl<R: BufRead> BufRead for Script<R> {
-    fn fill_buf(&mut self) -> Result<&[u8]> {
-        if !self.has_begun {
-            self.handle_byte_order_mark()?;
-        }
-        match &mut self.decoded {
-            Some(decoded) => decoded.fill_buf(),
-            None => self.input.fill_buf(),
-        }
-    }
-
-    fn consume(&mut self, amount: usize) {
-        match &mut self.decoded {
-            Some(decoded) => decoded.consume(amount),
-            None => self.input.consume(amount),
-        }
-    }
+    Ok(Box::new(BufReader::new(decoded(input))))
 }

@@ -1,5 +1,7 @@
 //! Suggests existing names for an unknown name, and formats lists and counts for messages.
 
+use std::borrow::Borrow;
+
 use crate::closest_name;
 
 /// The maximum number of names that a message lists.
@@ -19,10 +21,20 @@ pub fn unknown_name_hint<S: AsRef<str>>(name: &str, one: &str, many: &str, known
 
 /// Joins the items in `all` into an English list, such as "a, b and c".
 pub fn join_with_and(all: &[String]) -> String {
+    join_last_with("and", all)
+}
+
+/// Joins the items in `all` into a list of alternatives, such as "a, b or c".
+pub fn join_with_or<S: Borrow<str>>(all: &[S]) -> String {
+    join_last_with("or", all)
+}
+
+fn join_last_with<S: Borrow<str>>(word: &str, all: &[S]) -> String {
     match all {
-        [] => String::new(),
-        [one] => one.clone(),
-        [first @ .., last] => format!("{} and {last}", first.join(", ")),
+        [first @ .., last] if !first.is_empty() => {
+            format!("{} {word} {}", first.join(", "), last.borrow())
+        }
+        _ => all.concat(),
     }
 }
 

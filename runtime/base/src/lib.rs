@@ -18,7 +18,9 @@ pub mod source;
 pub mod span;
 pub mod stack;
 
-pub use alternatives::{count_with_noun, join_with_and, quoted_list, unknown_name_hint};
+pub use alternatives::{
+    count_with_noun, join_with_and, join_with_or, quoted_list, unknown_name_hint,
+};
 pub use codes::Code;
 pub use diagnostic::{Diagnostic, Edit, Label, Severity};
 pub use digest::digest;

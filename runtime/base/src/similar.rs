@@ -20,16 +20,17 @@ pub fn closest_name<'a, S: AsRef<str> + ?Sized>(
             if candidate.as_ref().eq_ignore_ascii_case(name) {
                 return true;
             }
-            // This is a cheap lower bound on the distance: each edit removes at most one letter
-            // from the set, and adds at most one.
+            // These are cheap lower bounds on the distance: each edit removes at most one letter,
+            // and adds at most one.
             let other = letter_set(candidate.as_ref());
             let gone = (written & !other).count_ones();
             let new = (other & !written).count_ones();
             gone.max(new) as usize <= limit
+                && letters.abs_diff(candidate.as_ref().chars().count()) <= limit
         })
         .map(|candidate| match candidate.as_ref() {
             same if same != name && same.eq_ignore_ascii_case(name) => (1, candidate),
-            other => (edit_distance(name, other, limit), candidate),
+            other => (strsim::osa_distance(name, other), candidate),
         })
         .filter(|(distance, _)| *distance <= limit && *distance > 0)
         .min_by_key(|(distance, _)| *distance)
@@ -39,32 +40,4 @@ pub fn closest_name<'a, S: AsRef<str> + ?Sized>(
 /// Returns the set of letters in `name` as a bit mask. Different letters may share a bit.
 fn letter_set(name: &str) -> u64 {
     name.chars().fold(0, |set, letter| set | 1 << (u32::from(letter) % 64))
-}
-
-/// Returns how many characters must be replaced, inserted, removed or swapped with a neighbour to
-/// turn `a` into `b` (optimal string alignment). A result above `limit` may be inexact.
-fn edit_distance(a: &str, b: &str, limit: usize) -> usize {
-    if a.chars().count().abs_diff(b.chars().count()) > limit {
-        return limit + 1;
-    }
-    let b: Vec<char> = b.chars().collect();
-    let mut above: Vec<usize> = Vec::new();
-    let mut row: Vec<usize> = (0..=b.len()).collect();
-    let mut previous = None;
-    for (i, x) in a.chars().enumerate() {
-        let mut next = vec![i + 1];
-        for (j, y) in b.iter().enumerate() {
-            let at = |row: &[usize], j: usize| row.get(j).copied().unwrap_or(usize::MAX - 1);
-            let mut best = at(&row, j) + usize::from(x != *y);
-            best = best.min(at(&row, j + 1) + 1).min(at(&next, j) + 1);
-            let exchanged = j > 0 && previous == Some(*y) && b.get(j - 1) == Some(&x);
-            if exchanged {
-                best = best.min(at(&above, j - 1) + 1);
-            }
-            next.push(best);
-        }
-        above = std::mem::replace(&mut row, next);
-        previous = Some(x);
-    }
-    row.last().copied().unwrap_or(0)
 }

@@ -57,6 +57,7 @@
 
 mod address;
 mod document;
+pub mod encoding;
 mod failures;
 pub mod fields;
 pub mod guests;
@@ -75,7 +76,7 @@ pub use document::{
     Parameter, Tls,
 };
 pub use failures::{Cuts, Failures, Order, Recoveries, Selection};
-pub use places::{Location, NAME_BYTES_MAX, Places, Signer, hexadecimal};
+pub use places::{Location, NAME_BYTES_MAX, Places, Signer};
 pub use suite::{Expectation, Expected, ExpectedGoal, Scenario, Suite};
 pub use tables::{Reader, SECTIONS, read};
 pub use text::{Text, Word};

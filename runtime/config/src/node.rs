@@ -21,8 +21,8 @@ use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
-use crate::hexadecimal;
-use evc_runtime::encoding::decode;
+use crate::encoding::{decoded, into_text};
+use evc_runtime::digest::hexadecimal;
 use evc_runtime::{Header, Loc, Schema, SchemaError, Tok, Value, text};
 
 pub use crate::NAME_BYTES_MAX;
@@ -325,14 +325,14 @@ fn lines(file: &str, findings: &[Finding]) -> String {
 /// The maximum size of a configuration, or of a file of keys or certificates, in MiB.
 const FILE_MIB_MAX: u64 = 16;
 
-/// Reads the bytes of a configuration, or of a file of keys or certificates.
+/// Reads the [`decoded`] bytes of a configuration, or of a file of keys or certificates.
 ///
 /// # Errors
 /// If the file cannot be read, or has more than 16 MiB, as `/dev/zero` or a wrong path may.
 pub fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
     let bytes_max = FILE_MIB_MAX << 20;
     let mut bytes = Vec::new();
-    File::open(path)?.take(bytes_max + 1).read_to_end(&mut bytes)?;
+    decoded(File::open(path)?).take(bytes_max + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > bytes_max {
         let reason = format!(
             "it is too large: a configuration, or a file of keys or certificates, may have at most \
@@ -343,13 +343,12 @@ pub fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// Reads the configuration or key file at `path` as text, in UTF-8 or UTF-16.
+/// Reads the configuration or key file at `path` as text.
 ///
 /// # Errors
 /// As for [`read_bytes`], or if the file contains no text.
 pub fn read_text(path: &Path) -> io::Result<String> {
-    let decoded = decode(read_bytes(path)?);
-    decoded.map(|saved| saved.text).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))
+    into_text(read_bytes(path)?)
 }
 
 /// Splits the expression `text` at every character that cannot be part of a name or a number.

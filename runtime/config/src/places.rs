@@ -344,8 +344,3 @@ fn parse_hex_key(digits: &str) -> Option<[u8; 32]> {
     }
     Some(bytes)
 }
-
-/// Formats `bytes` as lower-case hexadecimal digits.
-pub fn hexadecimal(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
-}

@@ -29,8 +29,13 @@ impl Digest {
 
     /// Returns the whole digest in lower-case hexadecimal.
     pub fn hexadecimal(&self) -> String {
-        self.0.iter().map(|byte| format!("{byte:02x}")).collect()
+        hexadecimal(&*self.0)
     }
+}
+
+/// Formats `bytes` as lower-case hexadecimal digits.
+pub fn hexadecimal(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 impl From<[u8; DIGEST_BYTES]> for Digest {

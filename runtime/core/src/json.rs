@@ -1,8 +1,5 @@
 //! Writes values as JSON for traces, and parses JSON.
 //!
-//! `serde_json` is not used: it reads, compares and drops by recursion, and values in traces may be
-//! nested more deeply than a stack allows.
-//!
 //! An integer is a number, `()` is `null`, and tokens, locations and strings are strings. Tuples,
 //! lists and bags are arrays. A record is an object with its fields in order. An injection or a
 //! data constructor is an object with its name as the only key. A real number is a string, as it

@@ -7,14 +7,14 @@
 //! Reading order: [`loc`], [`header`], [`value`], [`signed`] and [`digest`] define the data;
 //! [`process`], [`effects`] and [`fault`] define processes; [`mod@schema`], [`datum`], [`wire`],
 //! [`text`] and [`json`] convert messages; [`trace`] records a run, [`ordering`] provides its
-//! causal order, and [`sim`] simulates one; [`encoding`] decodes users' files, [`saved`] stores
+//! causal order, and [`sim`] simulates one; [`saved`] stores
 //! states, [`upgrade`] passes stored states to other versions, and [`rust_type`] identifies the
 //! user's types in them. Generated code also uses [`group`], [`depth`], [`list`], [`map`] and
 //! [`num`]; deep recursion uses [`stack`].
 //!
 //! A [`specification`] is the interface of a whole generated program, and [`remote`] steps the
 //! processes of such a program from outside. The modules that only evc and generated code use are
-//! hidden from this documentation, but their items are as stable as all others.
+//! hidden from this documentation.
 //!
 //! - Maps are persistent trees, because the old state must be kept until a step has ended without a
 //!   run-time error.
@@ -28,7 +28,8 @@ pub mod depth;
 pub mod digest;
 pub mod dynamic;
 pub mod effects;
-pub mod encoding;
+#[doc(hidden)]
+pub mod erased;
 pub mod fault;
 pub mod fixed;
 mod fnv;
@@ -68,8 +69,9 @@ mod sum;
 pub mod takeover;
 pub mod text;
 pub mod trace;
-#[doc(hidden)]
 mod ty;
+#[doc(hidden)]
+pub mod typed_wire;
 pub mod upgrade;
 pub mod value;
 pub mod wire;
@@ -93,12 +95,3 @@ pub use signed::Signed;
 pub use trace::Record;
 pub use value::Value;
 pub use value::map::{self, Map, Set};
-
-/// The version of the interface that generated modules use. Increase it when generated code begins
-/// to use a new item.
-///
-/// A project created by `evc new` keeps its own copy of the runtime. A newer evc reads the next
-/// line from that copy to learn which items the copy has, so keep the line in this file and in this
-/// form.
-#[doc(hidden)]
-pub const REVISION: u32 = 4;

@@ -2,6 +2,7 @@
 //! version's process.
 
 use crate::process::Process;
+use crate::typed_wire::TypedWire;
 use crate::upgrade::Refusal;
 use crate::upgrade::layout::{Kind, Layout, Part, Role};
 use crate::upgrade::plan::{Pairing, Plan, Source};

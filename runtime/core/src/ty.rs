@@ -1,17 +1,16 @@
-//! The types in a state description, and the encoding of their values (see [`wire`]).
+//! The types in a state description, and the encoding of their values (see [`crate::wire`]).
 
 use std::any::type_name;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use crate::datum::Datum;
 use crate::digest::Digest;
 use crate::header::Tok;
 use crate::record::Fields;
 use crate::rust_type::{RustType, paths_to_labels};
-use crate::signed::Signed;
+use crate::typed_wire::{Form, TypedWire};
 use crate::value::Value;
-use crate::wire::{self, Reader, WireError};
+use crate::wire::{Reader, WireError};
 
 /// A type whose values can be stored.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -237,90 +236,41 @@ pub(crate) struct Types {
 }
 
 impl Types {
-    fn codec_for_name(&self, name: &str) -> Codec {
+    fn codec_of_atom(&self, ty: &Ty) -> Codec {
+        let Ty::Named(name) = ty else { panic!("an atom has a name") };
         self.codecs.get(name).cloned().unwrap_or_else(|| Codec::built_in(name))
     }
+}
 
-    /// Decodes a value of type `ty` from `input`.
-    pub fn decode(&self, ty: &Ty, input: &mut Reader<'_>) -> Result<Value, WireError> {
-        let elements = |ty: &Ty, input: &mut Reader<'_>| {
-            (0..input.take_len()?).map(|_| self.decode(ty, input)).collect::<Result<_, _>>()
-        };
-        Ok(match ty {
-            Ty::Tuple(types) => {
-                let components = types.iter().map(|ty| self.decode(ty, input));
-                Value::Tuple(components.collect::<Result<_, _>>()?)
-            }
-            Ty::Record(fields, types) => {
-                let values = types.iter().map(|ty| self.decode(ty, input));
-                Fields::new(fields).with(values.collect::<Result<Vec<_>, _>>()?)
-            }
-            Ty::List(ty) => Value::List(elements(ty, input)?),
-            Ty::Bag(ty) => Value::Bag(elements(ty, input)?),
-            Ty::Signed(ty) => Value::Signed(Signed::read(input, |input| self.decode(ty, input))?),
-            Ty::Map(key, value) => {
-                let entries = (0..input.take_len()?)
-                    .map(|_| Ok((self.decode(key, input)?, self.decode(value, input)?)));
-                Value::Map(entries.collect::<Result<_, WireError>>()?)
-            }
-            Ty::Sum(left, right) => match input.take_variant()? {
-                0 => Value::Inl(Arc::new(self.decode(left, input)?)),
-                1 => Value::Inr(Arc::new(self.decode(right, input)?)),
-                other => return Err(WireError::UnknownVariant(other)),
-            },
-            Ty::Named(name) => {
-                let Some(constructors) = self.data.get(name) else {
-                    return self.codec_for_name(name).decode(input);
-                };
-                let variant = input.take_variant()?;
-                let constructor = constructors.get(variant as usize);
-                let (name, ty) = constructor.ok_or(WireError::UnknownVariant(variant))?;
-                Value::Data(Tok::new(name), input.nested(|input| self.decode(ty, input))?.into())
-            }
-        })
+impl TypedWire for Types {
+    type Ty = Ty;
+    type Name = String;
+
+    fn form<'t>(&'t self, ty: &'t Ty) -> Form<'t, String, Ty> {
+        match ty {
+            Ty::Named(name) => self.data.get(name).map_or(Form::Atom, |all| Form::Data(all)),
+            Ty::Tuple(types) | Ty::Record(_, types) => Form::Product(types),
+            Ty::List(ty) => Form::List(ty),
+            Ty::Bag(ty) => Form::Bag(ty),
+            Ty::Signed(ty) => Form::Signed(ty),
+            Ty::Map(key, value) => Form::Map(key, value),
+            Ty::Sum(left, right) => Form::Sum(left, right),
+        }
     }
 
-    /// Appends the encoding of `value` as type `ty` to `out`. Returns `None` if the value is not of
-    /// that type.
-    pub fn encode(&self, value: &Value, ty: &Ty, out: &mut Vec<u8>) -> Option<()> {
-        match (value, ty) {
-            (_, Ty::Tuple(types) | Ty::Record(_, types)) => {
-                let components = value.components().filter(|parts| parts.len() == types.len())?;
-                components.iter().zip(types).try_for_each(|(part, ty)| self.encode(part, ty, out))
-            }
-            (Value::List(elements), Ty::List(ty)) | (Value::Bag(elements), Ty::Bag(ty)) => {
-                wire::put_len(elements.len(), out);
-                elements.iter().try_for_each(|element| self.encode(element, ty, out))
-            }
-            (Value::Signed(signed), Ty::Signed(ty)) => {
-                let mut encoded = None;
-                signed.write(out, |content, out| encoded = self.encode(content, ty, out));
-                encoded
-            }
-            (Value::Map(entries), Ty::Map(key_ty, value_ty)) => {
-                wire::put_len(entries.len(), out);
-                entries.iter().try_for_each(|(key, value)| {
-                    self.encode(key, key_ty, out)?;
-                    self.encode(value, value_ty, out)
-                })
-            }
-            (Value::Inl(inner), Ty::Sum(ty, _)) | (Value::Inr(inner), Ty::Sum(_, ty)) => {
-                wire::put_variant(u32::from(matches!(value, Value::Inr(_))), out);
-                self.encode(inner, ty, out)
-            }
-            (_, Ty::Named(name)) => match (self.data.get(name), value) {
-                (None, _) => self.codec_for_name(name).encode(value, out),
-                (Some(constructors), Value::Data(constructor, argument)) => {
-                    let mut numbered = constructors.iter().zip(0..);
-                    let ((_, ty), number) =
-                        numbered.find(|((name, _), _)| name == constructor.as_str())?;
-                    wire::put_variant(number, out);
-                    self.encode(argument, ty, out)
-                }
-                (Some(_), _) => None,
-            },
-            _ => None,
+    fn product(&self, ty: &Ty, parts: Vec<Value>) -> Value {
+        match ty {
+            Ty::Record(fields, _) => Fields::new(fields).with(parts),
+            _ => Value::Tuple(parts.into()),
         }
+    }
+
+    fn encode_atom(&self, value: &Value, ty: &Ty, out: &mut Vec<u8>) -> Option<()> {
+        self.codec_of_atom(ty).encode(value, out)
+    }
+
+    fn decode_atom(&self, ty: &Ty, input: &mut Reader<'_>) -> Result<Value, WireError> {
+        self.codec_of_atom(ty).decode(input)
     }
 }
 

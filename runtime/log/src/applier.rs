@@ -74,8 +74,6 @@ pub(crate) struct Progress {
     pub index: watch::Sender<u64>,
     /// The command version on which the cluster has agreed.
     pub command_version: AtomicU32,
-    /// Whether the cluster has used request identifiers or command versions.
-    pub has_ledger: AtomicBool,
     /// The total length of the batches in the applier's queue.
     pub backlog_bytes: AtomicUsize,
     /// Whether the applier must drop its remaining jobs.
@@ -271,7 +269,6 @@ impl Applier {
     /// Copies the applied index and the state of the ledger to the shared `Progress`.
     fn publish_progress(&self) {
         self.progress.command_version.store(self.replica.ledger.version(), Ordering::Relaxed);
-        self.progress.has_ledger.store(!self.replica.ledger.is_plain(), Ordering::Relaxed);
         let now = self.replica.ledger.index();
         self.progress.index.send_if_modified(|index| std::mem::replace(index, now) != now);
     }

@@ -550,18 +550,18 @@ pub struct Node<Cmd: Datum = Value, ValueType: Datum = Value> {
 struct Undo<Cmd: Datum, ValueType: Datum> {
     old_role: Option<Role>,
     old_peers: Option<Map<Loc, Peer>>,
-    old_in_peers: OldEntries<Loc, Option<Peer>>,
-    old_in_numbers: OldEntries<Loc, Option<i64>>,
+    old_in_peers: map::OldEntries<Loc, Option<Peer>>,
+    old_in_numbers: map::OldEntries<Loc, Option<i64>>,
     old_unstored: Option<i64>,
-    old_in_rounds: OldEntries<Loc, Option<Round>>,
-    old_in_entries: OldEntries<i64, Option<Entry<Cmd>>>,
+    old_in_rounds: map::OldEntries<Loc, Option<Round>>,
+    old_in_entries: map::OldEntries<i64, Option<Entry<Cmd>>>,
     old_rosters: Option<Vec<(i64, Members)>>,
     old_range_of_rosters: Option<(usize, usize)>,
     old_machine: Option<Machine<ValueType>>,
     old_members: Option<Members>,
-    old_in_machine_numbers: OldEntries<Loc, Option<i64>>,
+    old_in_machine_numbers: map::OldEntries<Loc, Option<i64>>,
     old_value: Option<ValueType>,
-    old_in_pending: OldEntries<i64, Option<Cmd>>,
+    old_in_pending: map::OldEntries<i64, Option<Cmd>>,
     old_stored: Option<Sum<Machine<ValueType>, ()>>,
     types: std::marker::PhantomData<fn() -> (Cmd, ValueType)>,
 }
@@ -573,18 +573,18 @@ impl<Cmd: Datum, ValueType: Datum> Undo<Cmd, ValueType> {
         Self {
             old_role: None,
             old_peers: None,
-            old_in_peers: OldEntries::new(),
-            old_in_numbers: OldEntries::new(),
+            old_in_peers: map::OldEntries::default(),
+            old_in_numbers: map::OldEntries::default(),
             old_unstored: None,
-            old_in_rounds: OldEntries::new(),
-            old_in_entries: OldEntries::new(),
+            old_in_rounds: map::OldEntries::default(),
+            old_in_entries: map::OldEntries::default(),
             old_rosters: None,
             old_range_of_rosters: None,
             old_machine: None,
             old_members: None,
-            old_in_machine_numbers: OldEntries::new(),
+            old_in_machine_numbers: map::OldEntries::default(),
             old_value: None,
-            old_in_pending: OldEntries::new(),
+            old_in_pending: map::OldEntries::default(),
             old_stored: None,
             types: std::marker::PhantomData,
         }
@@ -2760,72 +2760,5 @@ impl Role {
     fn get_leader_mut(&mut self) -> &mut Office {
         let Role::Leader(it) = self else { unreachable!() };
         it
-    }
-}
-
-/// The first old value of each key of a map that an event has changed.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct OldEntries<K, V> {
-    /// The entries as long as their keys ascend, which is usual and needs no search.
-    ascending: Vec<(K, V)>,
-    /// All entries, once a key has come out of order.
-    tree: Option<std::collections::BTreeMap<K, V>>,
-}
-
-impl<K: std::cmp::Ord, V> OldEntries<K, V> {
-    fn new() -> Self { Self { ascending: Vec::new(), tree: None } }
-
-    #[inline(always)]
-    fn get_or_insert(&mut self, key: K, old: V) -> &mut V {
-        match (&self.tree, self.ascending.as_slice()) {
-            (None, []) => self.ascending.push((key, old)),
-            (None, [.., (last, _)]) if *last < key => self.ascending.push((key, old)),
-            (None, [.., (last, _)]) if *last == key => {}
-            _ => return self.get_or_insert_in_tree(key, old),
-        }
-        &mut self.ascending.last_mut().expect("it has the key").1
-    }
-
-    #[cold]
-    fn get_or_insert_in_tree(&mut self, key: K, old: V) -> &mut V {
-        self.tree().entry(key).or_insert(old)
-    }
-
-    fn tree(&mut self) -> &mut std::collections::BTreeMap<K, V> {
-        let tree = self.tree.get_or_insert_default();
-        tree.extend(self.ascending.drain(..));
-        tree
-    }
-
-    fn contains(&self, key: &K) -> bool {
-        match &self.tree {
-            Some(tree) => tree.contains_key(key),
-            None => self.ascending.binary_search_by(|(it, _)| it.cmp(key)).is_ok(),
-        }
-    }
-
-    fn take(&mut self) -> Vec<(K, V)> {
-        self.ascending.drain(..).chain(self.tree.take().unwrap_or_default()).collect()
-    }
-
-    #[inline(always)]
-    fn clear(&mut self) {
-        match (&self.tree, self.ascending.as_slice()) {
-            (None, []) => {}
-            (None, _) => self.ascending.clear(),
-            (Some(_), _) => self.tree = None,
-        }
-    }
-}
-
-impl<K: std::cmp::Ord, V> OldEntries<K, Option<V>> {
-    /// A key that was absent and is absent again needs no entry.
-    fn save_removed(&mut self, key: K, old: V) {
-        let is_next = self.ascending.last().is_some_and(|(last, _)| *last < key);
-        if is_next || !self.contains(&key) {
-            self.get_or_insert(key, Some(old));
-        } else if self.tree().get(&key).is_some_and(Option::is_none) {
-            self.tree().remove(&key);
-        }
     }
 }

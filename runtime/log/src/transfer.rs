@@ -63,8 +63,7 @@ pub(crate) enum FetchResponse {
     Batches { last: u64 },
     /// The chunks of a snapshot follow, starting at this cursor.
     Snapshot(Cursor),
-    /// The server sends no data, and gives the reason. Version 0.1.1 cannot decode this variant, so
-    /// its fetch also fails.
+    /// The server sends no data, and gives the reason.
     Refused(String),
 }
 

@@ -5,7 +5,6 @@ mod error;
 mod foreground;
 mod open;
 mod reload;
-mod shorthands;
 mod signals;
 mod start;
 mod upgrade;
@@ -33,7 +32,7 @@ use crate::clients::gateway::{self, Gateways};
 use crate::config::{Config, ConfigError, Problem};
 use crate::connection::LocalDialer;
 use crate::directory::{Address, Directory};
-use crate::handshake::{self, AcceptPolicy, Hello, MessageId, RestartGuard};
+use crate::handshake::{AcceptPolicy, Hello, MessageId, RestartGuard};
 use crate::inbox::{Inbox, InboxSender, LocalSender, inbox};
 use crate::inputs::InputRule;
 use crate::journal::inquiry::confirm_folder_with_peers;
@@ -64,11 +63,10 @@ pub use builder::ClusterBuilder;
 pub use error::RunError;
 pub use foreground::block_on;
 pub use open::{Application, OpenNode};
-pub use shorthands::{run, run_from, run_with_gateways, run_with_liars};
 pub use signals::{Signal, Signals};
 
-/// The basic settings of a run, for [`Cluster::bind`] and [`run`]. [`Cluster::builder`] has a
-/// method for each of these, and for all other settings.
+/// The basic settings of a run. [`Cluster::builder`] has a method for each of these, and for all
+/// other settings.
 #[derive(Clone)]
 pub struct Options {
     /// Stops the run when one of its nodes has sent an output with this header.
@@ -108,9 +106,8 @@ pub struct Cluster<P: Process, S: Schema<Msg = P::Msg>> {
     nodes: Vec<Prepared<P, S>>,
     schema: Arc<S>,
     keys: Arc<PublicKeys>,
-    /// The previous version, whose state the nodes take over. `old` holds its message types.
+    /// The previous version, whose state the nodes take over.
     predecessor: Option<Predecessor>,
-    old: Option<Table>,
     observer: Arc<dyn Observer>,
     /// Connections to the clients in this program.
     clients: BTreeMap<Loc, LocalSender<P::Msg>>,
@@ -219,7 +216,6 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             schema: Arc::clone(&schema),
             keys: PublicKeys::from_config(config, &*schema)?,
             predecessor,
-            old: None,
             observer: Arc::clone(&options.observer),
             clients: BTreeMap::new(),
             client_metrics: BTreeMap::new(),
@@ -264,9 +260,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             (_, process) => Start::new(process, first, self.first),
         };
         let directory = &self.directory;
-        let node = upgrade::Node { at, config, directory, table: Table::of(schema), predecessor };
+        let node = upgrade::Node { at, directory, table: Table::of(schema), predecessor };
         let versions = Arc::new(node.resolve_versions(&mut start, &self.keys)?);
-        self.old = versions.old.as_deref().cloned();
         Ok((start, versions))
     }
 
@@ -300,9 +295,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         if let Some(journal) = &start.journal {
             journal.register_metrics(&reporter.counters);
         }
-        let keys = Arc::clone(&self.keys);
-        let link_context =
-            LinkContext { versions: Arc::clone(&versions), keys, signer: signer.clone() };
+        let link_context = LinkContext { versions: Arc::clone(&versions), signer: signer.clone() };
         let (admission, restart_guard) = admission_and_restart_guard(config, &reporter, &mut start);
         let policy = self.accept_policy(config, loc, restart_guard);
         let hello = policy.outgoing_hello(start.message_id);
@@ -381,10 +374,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
 
     /// Returns the conditions under which the node `at` accepts connections from peers.
     fn accept_policy(&self, config: &Config, at: Loc, restart_guard: RestartGuard) -> AcceptPolicy {
-        let version = handshake::version(self.schema.has_signed_values());
         let fingerprint = self.schema.fingerprint();
         let known = config.locations();
-        AcceptPolicy { version, fingerprint, at, known, restart_guard }
+        AcceptPolicy { fingerprint, at, known, restart_guard }
     }
 
     /// Creates the reporter for the node `at`.
@@ -512,16 +504,14 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let reporter = Reporter { at, counters, observer, recorder: None };
         let local_dialers = self.local_dialers();
         let first = self.first;
-        let version = handshake::version(self.schema.has_signed_values());
         let fingerprint = self.schema.fingerprint();
-        let hello = move |to| Hello { version, fingerprint, from: at, to, first };
+        let hello = move |to| Hello { fingerprint, from: at, to, first };
         let route = move |to| (hello(to), local_dialers.get(&to).cloned());
         let schema = &self.schema;
         let stopping = self.stopper.stop_signal();
         let directory = &self.directory;
         let keys = &self.keys;
-        let old = self.old.as_ref();
-        ClientSetup { config, schema, keys, old, reporter, security, stopping, directory, route }
+        ClientSetup { config, schema, keys, reporter, security, stopping, directory, route }
     }
 
     /// Returns the in-memory dialer of each node in this program.

@@ -155,18 +155,6 @@ pub(crate) fn append_gap(bytes: &mut Vec<u8>, lost: u64) {
     append_frame(bytes, |payload| payload.extend(GAP.into_iter().chain(lost.to_be_bytes())));
 }
 
-/// Returns a copy of the complete `frames` without the gap frames.
-pub(crate) fn without_gaps(mut frames: &[u8]) -> Vec<u8> {
-    let mut messages = Vec::with_capacity(frames.len());
-    while let Some((payload, rest)) = split_first_frame(frames) {
-        frames = rest;
-        if parse_gap(payload).is_none() {
-            append_frame(&mut messages, |out| out.extend(payload));
-        }
-    }
-    messages
-}
-
 /// Appends to `bytes` a frame whose payload `encode` writes. The payload must be known not to be
 /// too long.
 pub(crate) fn append_frame(bytes: &mut Vec<u8>, encode: impl FnOnce(&mut Vec<u8>)) {

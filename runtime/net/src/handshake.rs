@@ -46,14 +46,10 @@
 //! From version 5 on, a challenge follows (`challenge`), which an old copy of a data folder fails.
 //! An inquiry ends with it; in version 6 with the byte [`TAKEN`], once the accepting side has
 //! stored the peer's run. Lost messages then keep their numbers: [gaps](crate::frame) stand for
-//! them. A node tries version 4 if a peer refuses version 5.
+//! them.
 //!
 //! A guest gets its outputs on a connection of its own. There the accepting side sends [`TAKEN`]
 //! when its node knows the connection, and then frames.
-//!
-//! The *legacy* handshake of the versions 2 and 3 has no purpose, version info or tables. Nodes
-//! accept a legacy handshake with their own fingerprint or with that of their
-//! [predecessor](crate::Predecessor), and try both fingerprints if a peer refuses version 4.
 //!
 //! A connection that does not start with the magic is closed without an answer. After an
 //! acceptance, the connecting side sends [frames](crate::frame), and the accepting side sends
@@ -105,17 +101,10 @@ pub const MAGIC: [u8; 4] = *b"evml";
 pub const VERSION: u16 = 4;
 
 /// The protocol version with a challenge, which nodes with a data folder use towards other nodes.
-pub(crate) const CHALLENGED: u16 = 5;
+const CHALLENGED: u16 = 5;
 
 /// The protocol version of nodes with an open directory.
 pub(crate) const OPEN: u16 = 6;
-
-/// Returns the protocol version of the legacy handshake, which depends on whether messages can
-/// contain signed values. In version 2, each signed value had its own signature.
-#[must_use]
-pub const fn version(has_signed_values: bool) -> u16 {
-    if has_signed_values { 3 } else { 2 }
-}
 
 /// The byte with which the accepting side confirms all frames.
 pub const TAKEN: u8 = 1;
@@ -146,8 +135,6 @@ const TABLE_MESSAGES_MAX: usize = 1 << 12;
 /// The first message of a handshake, which the connecting side sends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Hello {
-    /// The [version] of the legacy handshake.
-    pub version: u16,
     /// The fingerprint of the sender's message types.
     pub fingerprint: u128,
     /// The location that dials.
@@ -161,8 +148,6 @@ pub struct Hello {
 /// The requirements that the accepting side places on a connecting peer.
 #[derive(Clone, Debug)]
 pub struct AcceptPolicy {
-    /// The [version] of the legacy handshake.
-    pub version: u16,
     /// The fingerprint of this side's message types.
     pub fingerprint: u128,
     /// The location of this side.
@@ -177,8 +162,8 @@ impl AcceptPolicy {
     /// Returns a hello from this side, whose next message is `first`. The caller still has to set
     /// the destination, `to`.
     pub(crate) fn outgoing_hello(&self, first: MessageId) -> Hello {
-        let Self { version, fingerprint, at, .. } = *self;
-        Hello { version, fingerprint, from: at, to: at, first }
+        let Self { fingerprint, at, .. } = *self;
+        Hello { fingerprint, from: at, to: at, first }
     }
 }
 
@@ -208,28 +193,13 @@ pub(crate) struct Negotiated {
     pub version_info: VersionInfo,
     /// The table by which the frames of the connection are encoded.
     pub table: Arc<Table>,
-    /// Whether the handshake was the legacy one of an older evc.
-    pub is_legacy: bool,
     /// Whether the connection began with a check for a stale data folder, and may carry gap frames.
     pub is_challenged: bool,
     pub purpose: Purpose,
 }
 
-impl Negotiated {
-    /// Returns the result of a legacy handshake that agreed on `table`.
-    pub fn legacy(table: Arc<Table>) -> Self {
-        let version_info = VersionInfo::default();
-        Self {
-            version_info,
-            table,
-            is_legacy: true,
-            is_challenged: false,
-            purpose: Purpose::Messages,
-        }
-    }
-}
-
-/// Performs the connecting side of the legacy handshake.
+/// Performs the connecting side of the handshake, for an endpoint that knows only the fingerprint
+/// of its messages.
 ///
 /// # Errors
 /// If the peer refuses, is not a node, fails, or takes too long.
@@ -237,14 +207,8 @@ pub async fn dial(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     hello: Hello,
 ) -> Result<(), HandshakeError> {
-    with_handshake_timeout(async {
-        write_and_flush(stream, &encode_hello(hello)).await?;
-        match read_answer(stream, hello).await? {
-            ACCEPTED => Ok(()),
-            _ => Err(HandshakeError::Answer),
-        }
-    })
-    .await
+    let versions = Versions::for_client(Table::unlisted(hello.fingerprint));
+    initiate(stream, hello, &versions, Purpose::Messages, None).await.map(drop)
 }
 
 /// Performs the connecting side of the handshake. If `starts` is given, also answers the peer's
@@ -263,10 +227,9 @@ pub(crate) async fn initiate(
         None if is_challenged => CHALLENGED,
         None => VERSION,
     };
-    let hello = Hello { version, ..hello };
     let needs_record = purpose == Purpose::Inquiry && open.is_some_and(Directory::is_founding);
     with_handshake_timeout(async {
-        let mut bytes = encode_hello(hello);
+        let mut bytes = encode_hello(version, hello);
         bytes.push(purpose as u8);
         push_version_info(&mut bytes, versions.version_info());
         if let Some(directory) = open {
@@ -276,11 +239,11 @@ pub(crate) async fn initiate(
         }
         write_and_flush(stream, &bytes).await?;
         let mut table = Arc::clone(&versions.table);
-        let mut answer = read_answer(stream, hello).await?;
+        let mut answer = read_answer(stream, version, hello).await?;
         if answer == COMPARE {
             table = Arc::new(read_table(stream).await?);
             write_and_flush(stream, &encode_table(versions.table_to_answer_with(&table))).await?;
-            answer = read_answer(stream, hello).await?;
+            answer = read_answer(stream, version, hello).await?;
         }
         if answer != ACCEPTED {
             return Err(HandshakeError::Answer);
@@ -295,7 +258,7 @@ pub(crate) async fn initiate(
         if needs_record && stream.read_u8().await? != TAKEN {
             return Err(HandshakeError::Answer);
         }
-        Ok(Negotiated { version_info, table, is_legacy: false, is_challenged, purpose })
+        Ok(Negotiated { version_info, table, is_challenged, purpose })
     })
     .await
 }
@@ -339,14 +302,14 @@ async fn write_and_flush(
     stream.flush().await
 }
 
-/// Reads the start of the peer's answer to `hello`, and returns its status byte. A refusal is
-/// returned as an error.
+/// Reads the start of the peer's answer to a `hello` in the version `ours`, and returns its status
+/// byte. A refusal is returned as an error.
 async fn read_answer(
     stream: &mut (impl AsyncRead + Unpin),
+    ours: u16,
     hello: Hello,
 ) -> Result<u8, HandshakeError> {
     let theirs = read_magic_and_version(stream).await?;
-    let ours = hello.version;
     match stream.read_u8().await? {
         REFUSED => {
             let fingerprint = hello.fingerprint;
@@ -371,7 +334,7 @@ pub async fn accept(
 ) -> Result<Hello, HandshakeError> {
     let table = Table::unlisted(policy.fingerprint);
     let directory = Directory::from_names(&policy.known);
-    let versions = Versions::for_client(table, None);
+    let versions = Versions::for_client(table);
     let (hello, _) = respond(stream, policy, &directory, &versions, proof).await?;
     Ok(hello)
 }
@@ -387,8 +350,8 @@ pub(crate) async fn respond(
 ) -> Result<(Hello, Negotiated), HandshakeError> {
     let checked = with_handshake_timeout(async {
         let their_version = read_magic_and_version(stream).await;
-        // A refusal in an older version would make the peer try that version.
-        let refusing = match their_version {
+        // The answer has the peer's version, if that is known here.
+        let version = match their_version {
             Ok(their_version @ (CHALLENGED | OPEN)) => their_version,
             _ => VERSION,
         };
@@ -398,10 +361,8 @@ pub(crate) async fn respond(
             }
             Err(error) => Err(error),
         };
-        let mut answer =
-            encode_magic_and_version(checked.as_ref().map_or(refusing, |(hello, _)| hello.version));
+        let mut answer = encode_magic_and_version(version);
         match &checked {
-            Ok((_, negotiated)) if negotiated.is_legacy => answer.push(ACCEPTED),
             Ok(_) => {
                 answer.push(ACCEPTED);
                 push_version_info(&mut answer, versions.version_info());
@@ -448,7 +409,7 @@ async fn check_hello(
     let (understood, ours) = if directory.is_open() {
         (&[OPEN][..], OPEN)
     } else {
-        (&[version(false), version(true), VERSION, CHALLENGED][..], VERSION)
+        (&[VERSION, CHALLENGED][..], VERSION)
     };
     if !understood.contains(&their_version) {
         return Err(HandshakeError::Version { theirs: their_version, ours });
@@ -457,21 +418,18 @@ async fn check_hello(
     let first = MessageId { run: stream.read_u64().await?, number: stream.read_u64().await? };
     let from = read_name(stream).await?;
     let wanted = read_name(stream).await?;
-    let negotiated = match their_version {
-        VERSION | CHALLENGED | OPEN => {
-            let is_supported = |purpose: &Purpose| match purpose {
-                Purpose::Inquiry => their_version >= CHALLENGED,
-                Purpose::Bulk => their_version == OPEN,
-                _ => true,
-            };
-            let purpose = Purpose::from_number(stream.read_u8().await?).filter(is_supported);
-            let purpose = purpose.ok_or(HandshakeError::Magic)?;
-            let is_challenged = their_version >= CHALLENGED && purpose != Purpose::Bulk;
-            let version_info = read_version_info(stream).await?;
-            let table = Arc::clone(&versions.table);
-            Negotiated { version_info, table, is_legacy: false, is_challenged, purpose }
-        }
-        _ => Negotiated::legacy(legacy_table(policy, versions, their_version, fingerprint)?),
+    let is_supported = |purpose: &Purpose| match purpose {
+        Purpose::Inquiry => their_version >= CHALLENGED,
+        Purpose::Bulk => their_version == OPEN,
+        _ => true,
+    };
+    let purpose = Purpose::from_number(stream.read_u8().await?).filter(is_supported);
+    let purpose = purpose.ok_or(HandshakeError::Magic)?;
+    let negotiated = Negotiated {
+        version_info: read_version_info(stream).await?,
+        table: Arc::clone(&versions.table),
+        is_challenged: their_version >= CHALLENGED && purpose != Purpose::Bulk,
+        purpose,
     };
     let mut opening = None;
     if their_version == OPEN {
@@ -536,7 +494,7 @@ async fn check_hello(
     versions
         .check_peer_version(from, negotiated.version_info)
         .map_err(HandshakeError::Incompatible)?;
-    let hello = Hello { version: their_version, fingerprint, from, to: policy.at, first };
+    let hello = Hello { fingerprint, from, to: policy.at, first };
     if is_bulk {
         return Ok((hello, negotiated));
     }
@@ -578,32 +536,8 @@ fn authenticate_peer(
     }
 }
 
-/// Returns the message table that a legacy hello with this `fingerprint` refers to: this version's
-/// or its predecessor's.
-fn legacy_table(
-    policy: &AcceptPolicy,
-    versions: &Versions,
-    their_version: u16,
-    fingerprint: u128,
-) -> Result<Arc<Table>, HandshakeError> {
-    let (table, expected) = match &versions.old {
-        _ if fingerprint == policy.fingerprint => (&versions.table, policy.version),
-        Some(old) if fingerprint == old.fingerprint => (old, version(old.has_signed_values())),
-        _ => {
-            return Err(HandshakeError::Fingerprint {
-                theirs: fingerprint,
-                ours: policy.fingerprint,
-            });
-        }
-    };
-    if their_version != expected {
-        return Err(HandshakeError::Version { theirs: their_version, ours: expected });
-    }
-    check_tables_compatible(&versions.table, table).map(|()| Arc::clone(table))
-}
-
 /// Checks that nodes with the message tables `ours` and `theirs` can work together.
-pub(crate) fn check_tables_compatible(ours: &Table, theirs: &Table) -> Result<(), HandshakeError> {
+fn check_tables_compatible(ours: &Table, theirs: &Table) -> Result<(), HandshakeError> {
     match ours.compare(theirs).conflicts.first() {
         None => Ok(()),
         Some(Conflict::Unrelated) => {
@@ -691,8 +625,8 @@ fn encode_magic_and_version(version: u16) -> Vec<u8> {
     bytes
 }
 
-fn encode_hello(hello: Hello) -> Vec<u8> {
-    let mut bytes = encode_magic_and_version(hello.version);
+fn encode_hello(version: u16, hello: Hello) -> Vec<u8> {
+    let mut bytes = encode_magic_and_version(version);
     bytes.extend(hello.fingerprint.to_be_bytes());
     bytes.extend(hello.first.run.to_be_bytes());
     bytes.extend(hello.first.number.to_be_bytes());

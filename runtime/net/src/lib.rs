@@ -52,7 +52,6 @@
 //! |---|---|
 //! | `connection`, `socket`, `frame` | streams of bytes, and the frames of messages in them |
 //! | `stop`, `background` | the stop signal, and the threads that work beside the nodes |
-//! | `erased` | the types with which the node is compiled once for all specifications |
 //! | `signing` | signatures, which are verified only if their message has an effect |
 //! | `inputs`, `queue` | what clients must not send, and the messages that wait for a link |
 //! | `directory` | the addition and retirement of locations |
@@ -78,7 +77,6 @@ mod clients;
 pub mod cluster;
 mod connection;
 pub mod directory;
-mod erased;
 #[doc(hidden)]
 pub mod frame;
 mod generated;
@@ -135,13 +133,10 @@ pub use transport::tls;
 pub use addresses::Addresses;
 pub use calls::{CallError, Calls, Limits};
 pub use client::{Client, ClientError};
-pub use cluster::{
-    Cluster, ClusterBuilder, Options, RunError, Signal, Signals, block_on, run, run_from,
-    run_with_gateways, run_with_liars,
-};
+pub use cluster::{Cluster, ClusterBuilder, Options, RunError, Signal, Signals, block_on};
 pub use companion::Companion;
 pub use config::{Config, ConfigError};
-pub use counters::{Counters, Counters as Tally};
+pub use counters::Counters;
 pub use directory::{Directory, DirectoryError};
 pub use drive::{Drive, DriveError};
 pub use embedded::EmbeddedClient;
@@ -154,9 +149,7 @@ pub use inputs::InputError;
 pub use inspect::{InspectError, Inspector};
 pub use journal::{DataError, Predecessor};
 pub use observe::{Console, DialError, Loss, Observer, Rejection, Silent};
-pub use program::{
-    LOG_LEVELS, Log, NodeMain, Program, node_main, node_main_from, node_main_with, start_log,
-};
+pub use program::{LOG_LEVELS, Log, NodeMain, Program, node_main, node_main_with, start_log};
 pub use report::printable::{printable, printable_lines};
 pub use report::readiness::{Readiness, Unready};
 pub use socket::{bind_tcp, check_tcp_address};

@@ -11,8 +11,9 @@ use std::ffi::OsString;
 use std::io::{IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::sync::Arc;
 
+#[cfg(any(feature = "precompiled", debug_assertions))]
+use evc_runtime::erased::AnySpecification;
 use evc_runtime::{Fault, Header, Loc, stack};
 use lexopt::prelude::{Long, Short, ValueExt};
 use tracing::level_filters::LevelFilter;
@@ -22,8 +23,6 @@ use tracing_subscriber::fmt::format::debug_fn;
 use crate::clients::gateway::{GatewayError, Gateways};
 use crate::cluster::{Cluster, RunError};
 use crate::config::{Config, ConfigError};
-#[cfg(any(feature = "precompiled", debug_assertions))]
-use crate::erased::AnySpecification;
 use crate::handshake::VERSION;
 use crate::journal::Predecessor;
 use crate::remote;
@@ -33,16 +32,6 @@ use crate::report::streams::LogWriter;
 
 pub use builder::NodeMain;
 pub use evc_runtime::specification::{Instance, Program, Specification};
-
-/// Provides an empty `CONSTRUCTORS` for a module that lists none, either because there are none or
-/// because an older evc generated the module.
-#[doc(hidden)]
-pub trait WithoutConstructors {
-    /// The names that values in a configuration may use besides those of locations.
-    const CONSTRUCTORS: &'static [&'static str] = &[];
-}
-
-impl<Params> WithoutConstructors for Params {}
 
 /// Declares a [`Program`] of a compiled specification: its Rust name, its name for help, and the
 /// module with the specification.
@@ -60,41 +49,23 @@ impl<Params> WithoutConstructors for Params {}
 /// ```text
 /// evc_net::program!(Chain, "chain", spec<Bytes, Encoded<Meta>>);
 /// ```
-///
-/// Two more arguments may follow the module: a function from the parameters to the messages, and
-/// the constructors of data types. Current modules provide both, so this is only for modules of an
-/// older evc:
-///
-/// ```text
-/// evc_net::program!(Ring, "leader-ring", spec, |_| Ok(spec::Messages::new()));
-/// evc_net::program!(Paxos, "paxos", spec, |params| <spec::Messages>::new(params), &["Nop"]);
-/// ```
 #[macro_export]
 macro_rules! program {
     ($vis:vis $Name:ident, $name:literal, $spec:ident) => {
-        $crate::program!($vis $Name, $name, $spec, |params| <$spec::Messages>::of(params));
+        $crate::program!(
+            @typed $vis $Name, $name, $spec, $spec::Params, $spec::Messages, $spec::Node
+        );
     };
     ($vis:vis $Name:ident, $name:literal, $spec:ident<$($Type:ty),+ $(,)?>) => {
         $crate::program!(
             @typed $vis $Name, $name, $spec,
             <($($Type,)+) as $spec::ForTypeParameters>::Params,
             <($($Type,)+) as $spec::ForTypeParameters>::Messages,
-            <($($Type,)+) as $spec::ForTypeParameters>::Node,
-            |params| <<($($Type,)+) as $spec::ForTypeParameters>::Messages>::of(params), &[]
-        );
-    };
-    ($vis:vis $Name:ident, $name:literal, $spec:ident, $messages:expr) => {
-        $crate::program!($vis $Name, $name, $spec, $messages, &[]);
-    };
-    ($vis:vis $Name:ident, $name:literal, $spec:ident, $messages:expr, $constructors:expr) => {
-        $crate::program!(
-            @typed $vis $Name, $name, $spec, $spec::Params, $spec::Messages, $spec::Node,
-            $messages, $constructors
+            <($($Type,)+) as $spec::ForTypeParameters>::Node
         );
     };
     (
-        @typed $vis:vis $Name:ident, $name:literal, $spec:ident,
-        $Params:ty, $Messages:ty, $Node:ty, $messages:expr, $constructors:expr
+        @typed $vis:vis $Name:ident, $name:literal, $spec:ident, $Params:ty, $Messages:ty, $Node:ty
     ) => {
         /// The specification with the parameters of a configuration.
         $vis struct $Name {
@@ -109,22 +80,13 @@ macro_rules! program {
 
             const NAME: &'static ::core::primitive::str = $name;
             const PARAMETERS: &'static [&'static ::core::primitive::str] = <$Params>::NAMES;
-            const CONSTRUCTORS: &'static [&'static ::core::primitive::str] = {
-                #[allow(unused_imports, reason = "the module's own constant has precedence")]
-                use $crate::program::WithoutConstructors as _;
-                match <$Params>::CONSTRUCTORS {
-                    [] => $constructors,
-                    declared => declared,
-                }
-            };
+            const CONSTRUCTORS: &'static [&'static ::core::primitive::str] = <$Params>::CONSTRUCTORS;
 
             fn new(
                 values: ::std::vec::Vec<$crate::runtime::Value>,
             ) -> ::core::result::Result<Self, ::std::string::String> {
                 let params = $crate::runtime::Fixed::new(<$Params>::from_values(&values)?);
-                let messages: fn(&_) -> ::core::result::Result<$Messages, ::std::string::String> =
-                    $messages;
-                ::core::result::Result::Ok(Self { messages: messages(&params)?, params })
+                ::core::result::Result::Ok(Self { messages: <$Messages>::of(&params)?, params })
             }
 
             fn schema(&self) -> $Messages {
@@ -146,34 +108,9 @@ pub fn node_main<P: Program>() -> ExitCode {
     NodeMain::of::<P>().run()
 }
 
-/// Like [`node_main`], with [`NodeMain::predecessor`].
-pub fn node_main_from<P: Program, Old: Program>() -> ExitCode {
-    NodeMain::of::<P>().predecessor::<Old>().run()
-}
-
 /// Like [`node_main`], with [`NodeMain::default_config`].
 pub fn node_main_with<P: Program>(configuration: &str) -> ExitCode {
     NodeMain::of::<P>().default_config(configuration).run()
-}
-
-/// Like [`node_main_shared`], for a borrowed specification. After a kill, its nodes start only with
-/// their old parameters; those of [`NodeMain::of_specification`] also start with others.
-pub fn node_main_of<S>(specification: &S, old: Option<Arc<S>>) -> ExitCode
-where
-    S: Specification + Send + Sync + 'static,
-{
-    run_main(specification, None, &|config| {
-        Some(Predecessor::from_specification(old.clone()?, config))
-    })
-}
-
-/// A shorthand for [`NodeMain::of_specification`], [`NodeMain::predecessor_specification`] and
-/// [`NodeMain::run`].
-pub fn node_main_shared<S>(specification: &Arc<S>, old: Option<Arc<S>>) -> ExitCode
-where
-    S: Specification + Send + Sync + 'static,
-{
-    NodeMain::of_specification(Arc::clone(specification)).predecessor_specification(old).run()
 }
 
 /// A function that returns, for a configuration, the earlier versions whose state the program can

@@ -62,8 +62,6 @@ impl Purpose {
 pub(crate) struct Versions {
     /// The message types of this side's version.
     pub table: Arc<Table>,
-    /// The message types of the previous version, if one is named.
-    pub old: Option<Arc<Table>>,
     /// The directory, if this is a node. Only the versions of the nodes in it are checked.
     pub directory: Option<Directory>,
     /// Whether `--from` names the previous version.
@@ -79,8 +77,6 @@ pub(crate) struct Versions {
 /// The versions that a node knows when it starts.
 pub(crate) struct VersionSettings {
     pub table: Table,
-    /// The message types of the version that `--from` names.
-    pub old: Option<Table>,
     pub has_named_predecessor: bool,
     pub directory: Option<Directory>,
     pub agreement: Agreement,
@@ -90,14 +86,12 @@ pub(crate) struct VersionSettings {
 impl Versions {
     /// Creates the version state of a node from `settings`.
     pub fn new(settings: VersionSettings) -> Self {
-        let VersionSettings { table, old, has_named_predecessor, directory, agreement, notes } =
+        let VersionSettings { table, has_named_predecessor, directory, agreement, notes } =
             settings;
-        let old = old.filter(|old| old.fingerprint != table.fingerprint).map(Arc::new);
         let agreement = Mutex::new(agreement);
         let notes = Arc::new(notes.into());
         Self {
             table: Arc::new(table),
-            old,
             directory,
             has_named_predecessor,
             is_probe: false,
@@ -106,13 +100,11 @@ impl Versions {
         }
     }
 
-    /// Creates the version state of a client, which may know the message types `old` of the
-    /// previous version.
-    pub fn for_client(table: Table, old: Option<Table>) -> Self {
+    /// Creates the version state of a client.
+    pub fn for_client(table: Table) -> Self {
         let agreement = Agreement::default();
         Self::new(VersionSettings {
             table,
-            old,
             has_named_predecessor: false,
             directory: None,
             agreement,
@@ -122,7 +114,7 @@ impl Versions {
 
     /// Creates the version state of a client that asks nodes to agree on `version`.
     pub fn for_coordinator(table: Table, version: u128) -> Self {
-        let versions = Self::for_client(table, None);
+        let versions = Self::for_client(table);
         versions.lock_agreement().version = version;
         versions
     }
@@ -130,7 +122,7 @@ impl Versions {
     /// Creates the version state of a probe, which is a client that only queries nodes for their
     /// message types.
     pub fn for_probe(table: Table) -> Self {
-        Self { is_probe: true, ..Self::for_client(table, None) }
+        Self { is_probe: true, ..Self::for_client(table) }
     }
 
     /// Returns the message table to send in reply to the peer's table `theirs`. A probe echoes the

@@ -10,9 +10,7 @@ use std::ops::Range;
 use std::thread;
 
 use evc_bench::processor_time;
-use evc_net::handshake::{
-    self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, TAKEN, version,
-};
+use evc_net::handshake::{self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, TAKEN};
 use evc_net::{Cluster, Config, frame, signing};
 use evc_runtime::{Effects, Fault, Loc, Process, Schema, Signed, Value};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
@@ -155,13 +153,8 @@ async fn make(config: &Config, numbers: Range<i64>, together: i64) -> Vec<Vec<u8
     let mut stream = BufReader::new(stream);
     let known = config.places.iter().map(|place| place.loc).collect();
     let fingerprint = Messages::new().fingerprint();
-    let policy = AcceptPolicy {
-        version: version(true),
-        fingerprint,
-        at: own.loc,
-        known,
-        restart_guard: RestartGuard::default(),
-    };
+    let policy =
+        AcceptPolicy { fingerprint, at: own.loc, known, restart_guard: RestartGuard::default() };
     let accepted = handshake::accept(&mut stream, &policy, &Proof::NotAsked).await;
     accepted.expect("the node is one of the configuration");
     let mut frames = Vec::new();
@@ -194,8 +187,7 @@ async fn introduce(config: &Config, to: &str) -> TcpStream {
     };
     let fingerprint = Messages::new().fingerprint();
     let from = Loc::new("client");
-    let hello =
-        Hello { version: version(true), fingerprint, from, to: to.loc, first: MessageId::begin() };
+    let hello = Hello { fingerprint, from, to: to.loc, first: MessageId::begin() };
     handshake::dial(&mut stream, hello).await.expect("the node accepts");
     stream
 }

@@ -70,7 +70,7 @@ fn printed(text: &str) -> Result<String, Failure> {
     let written = evc_driver::lower_keeping_functions(&analysis, &system);
     // The generator would answer a refusal of this system by inlining its functions.
     generate(&written)?;
-    let rust = generate(&system)?.in_place(|_| written.clone()).with_declared_names("");
+    let rust = generate(&system)?.in_place(|_| written.clone());
     Ok(instrumented(&rust.module()))
 }
 

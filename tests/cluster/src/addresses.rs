@@ -6,37 +6,32 @@ mod tests;
 use std::io;
 use std::net::TcpListener;
 use std::ops::RangeInclusive;
-use std::sync::atomic::{AtomicU16, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// How addresses in configurations begin.
 const LOOPBACK: &str = "\"127.0.0.1:";
 
-/// The next candidate of this program.
-static NEXT: AtomicU16 = AtomicU16::new(0);
-
-/// How many candidates there are for a program.
-const CANDIDATES: u16 = 1000;
+/// How many candidates this program has tried.
+static TRIED: AtomicUsize = AtomicUsize::new(0);
 
 /// The ports that this program may use; `EVC_PORTS=FIRST-LAST` names others. They are below those
 /// that systems give to outgoing connections: one of these could take the port of a server that is
 /// being started again.
 fn candidates() -> io::Result<RangeInclusive<u16>> {
-    let Ok(text) = std::env::var("EVC_PORTS") else {
-        // Programs that run at the same time start with different ports.
-        let first = 10_000 + u16::try_from(std::process::id() % 90).unwrap_or_default() * 100;
-        return Ok(first..=first + CANDIDATES - 1);
-    };
+    let Ok(text) = std::env::var("EVC_PORTS") else { return Ok(10_000..=29_999) };
     let range = |(first, last): (&str, &str)| Some(first.parse().ok()?..=last.parse().ok()?);
     let wrong = || io::Error::other(format!("EVC_PORTS is `{text}`, not FIRST-LAST"));
     text.split_once('-').and_then(range).ok_or_else(wrong)
 }
 
-/// A port that is free now.
-fn free() -> io::Result<TcpListener> {
+/// Listens at the next candidate that is free now.
+fn bind_next_port() -> io::Result<TcpListener> {
     let ports = candidates()?;
+    // Programs that run at the same time start with different ports.
+    let start = std::process::id() as usize % 200 * 100;
     let mut last = io::ErrorKind::AddrInUse.into();
     for _ in ports.clone() {
-        let next = usize::from(NEXT.fetch_add(1, Ordering::Relaxed)) % ports.len();
+        let next = (start + TRIED.fetch_add(1, Ordering::Relaxed)) % ports.len();
         let port = ports.clone().nth(next).expect("the range is longer");
         match TcpListener::bind(("127.0.0.1", port)) {
             Ok(socket) => return Ok(socket),
@@ -44,6 +39,15 @@ fn free() -> io::Result<TcpListener> {
         }
     }
     Err(last)
+}
+
+/// A port of the loopback interface that is free, and that no other test of this program gets.
+///
+/// # Panics
+/// If the system has no free ports.
+pub fn free_port() -> u16 {
+    let address = bind_next_port().and_then(|socket| socket.local_addr());
+    address.expect("a test needs a free port").port()
 }
 
 /// The text of a configuration on the loopback interface, with addresses of its own.
@@ -68,7 +72,7 @@ impl Addresses {
         // All are held until all are known, so that no two are the same.
         let mut held = Vec::new();
         for part in parts {
-            let socket = free()?;
+            let socket = bind_next_port()?;
             let rest = part.trim_start_matches(|c: char| c.is_ascii_digit());
             fresh.push_str(&format!("{LOOPBACK}{}{rest}", socket.local_addr()?.port()));
             held.push(socket);

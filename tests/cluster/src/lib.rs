@@ -38,7 +38,7 @@ pub mod linearizable;
 mod proxy;
 mod servers;
 
-pub use addresses::Addresses;
+pub use addresses::{Addresses, free_port};
 pub use figures::Figures;
 pub use history::{Client, Entry, History, Step};
 pub use proxy::Proxy;

@@ -7,7 +7,6 @@ use std::collections::BTreeSet;
 
 use evc_fixtures::corpus::PROGRAM;
 use evc_interp::Program;
-use evc_ir::in_place::Reach;
 use evc_ir::place::Selector;
 use evc_ir::validated::normalised;
 use evc_ir::{Edit, ExprKind, InPlace, Save, Stmt, StmtKind, System, in_place, verify, visit};
@@ -30,9 +29,8 @@ impl Stages {
         let texts = [(PROGRAM.to_owned(), text.to_owned())];
         let subject = Subject::of_texts(text.to_owned(), &texts).expect("it can run");
         let usual = evc_driver::lower(&subject.analysis).expect("it can run");
-        let written =
-            normalised(evc_spec::lower_keeping_functions(&subject.analysis, &usual), Reach::All);
-        let changed = in_place::with_in_place_updates(&written, Reach::All);
+        let written = normalised(evc_spec::lower_keeping_functions(&subject.analysis, &usual));
+        let changed = in_place::with_in_place_updates(&written);
         assert_eq!(verify::check_in_place_updates(&written, &changed), Ok(()), "{text}");
         Self { subject, usual, written, changed }
     }
@@ -51,11 +49,6 @@ fn random_records_are_updated_in_place() {
         let text = evc_random::threading(rng);
         let changed = evc_runtime::stack::ample(|| {
             let Stages { subject, usual, written, changed } = Stages::of(&text);
-            for reach in [Reach::DataTypes, Reach::Entries] {
-                let older =
-                    normalised(evc_spec::lower_keeping_functions(&subject.analysis, &usual), reach);
-                evc_ir::validated::updating_in_place(&older, reach);
-            }
             let params = evc_random::parameters(&usual, rng);
             let [before, after] = [&usual, &written]
                 .map(|it| Program::new(it, params.clone(), &subject.analysis.sources).unwrap());

@@ -49,7 +49,6 @@ fn variants(case: &Case) -> [(&'static str, String); 2] {
             "default",
             usual.in_place(|usual| evc_driver::lower_keeping_functions(&analysis, usual)).module(),
         ),
-        // This variant also has the code for an older runtime.
-        ("no_passes", plain.unsimplified().without_revision_3().without_shorthands().module()),
+        ("no_passes", plain.unsimplified().module()),
     ]
 }

@@ -31,13 +31,15 @@ pub fn print(modules: &[Module]) -> String {
             let values = given(<{name}::Params>::NAMES);
             let params = evc_runtime::Fixed::new(<{name}::Params>::from_values(&values)?);
             let schema = <{name}::Messages>::of(&params)?;
-            Ok(runner.run(schema, &|loc| Injected::of({name}::at(&params, loc))))
+            let (schema, install) = boxed(schema, |loc| {name}::at(&params, loc));
+            Ok(runner.run(schema, &|loc| Injected::of(install(loc))))
         }}"
         )
         .expect("a string takes all text");
     }
     format!(
         "{text}
+use evc_fixtures::boxing::boxed;
 use evc_fixtures::injection::Injected;
 
 /// The run of the specification of that name; `given` tells the values of its parameters.

@@ -45,15 +45,13 @@ pub struct Workload {
 
 impl Workload {
     /// Installs `kv` on servers that have not started yet. A minority of them gets faulty clocks.
-    /// Some clusters begin with the version of commands that has only timestamps.
     pub fn install(cluster: &Arc<Cluster>) -> Self {
         let Cluster { world, servers, .. } = &**cluster;
-        let version = if world.dice.one_in(4) { 0 } else { REPORTS_VERSION };
         let ids = Arc::new(AtomicU32::new(FIRST_ID));
         for (server, place) in servers.iter().zip(world.dice.below(servers.len())..) {
             let clocks = Clocks::new(&world.dice, place % servers.len() < servers.len() / 2);
             server.kv.install(Installation { clocks, ids: Arc::clone(&ids) });
-            server.state().upgrade(version);
+            server.state().upgrade(REPORTS_VERSION);
         }
         Self { cluster: Arc::clone(cluster), locks: Arc::new(Locks::new(Arc::clone(cluster))) }
     }
@@ -61,7 +59,7 @@ impl Workload {
     /// Adds the clients and the faults to the load of a cluster that has just been founded.
     pub async fn start(&self, load: &mut JoinSet<()>) {
         let Cluster { world, judge, .. } = &*self.cluster;
-        if self.cluster.common_version() < REPORTS_VERSION {
+        if world.dice.one_in(4) {
             // A member of an earlier release has written its wall clock, which may be far ahead.
             let script = Script { time: world.dice.pick(&[1, u64::MAX / 2]), ..Script::default() };
             let written = self.locks.connect().await.log.propose(script).await;

@@ -1,6 +1,6 @@
 //! Tests a program that replaces one node of a specification.
 //!
-//! [`test_program`] runs the program inside random simulations. [`verify_and_test_program`] makes
+//! [`drive`] runs the program inside random simulations. [`verify_and_test_program`] makes
 //! the program take each step that the node takes in a state-space search.
 
 mod difference;
@@ -61,36 +61,17 @@ pub struct Settings {
 }
 
 /// The result of testing a program.
-pub enum Report {
-    /// The program followed the specification in all runs. The string is the summary line.
-    Followed(String),
-    /// No run of the specification explains one of the program's answers.
-    Differed(Box<Difference>),
-}
-
-/// The result of testing a program, with the list of what the test has left out.
-#[non_exhaustive]
-pub struct Tested {
-    /// Whether the program has followed the specification as far as it was tested.
-    pub report: Report,
+pub struct Report {
+    comparison: Comparison,
     /// What was not tested. It decides the answer unless the program is known to differ.
     pub left_out: LeftOut,
-    /// The numbers of questions sent to the program, if it followed the specification.
-    questions: Option<Questions>,
 }
 
-/// Tests a program that replaces one node, like [`test_program`], but does not return the list of
-/// what was left out.
-///
-/// # Errors
-/// Those of [`test_program`].
-pub fn drive(
-    deployment: &Deployment,
-    settings: &Settings,
-    host: &dyn Host,
-    ask: impl FnMut(&str) -> Result<String, String> + Send,
-) -> Result<Report> {
-    Ok(test_program(deployment, settings, host, ask)?.report)
+enum Comparison {
+    /// The program followed the specification in all runs.
+    Followed { summary: String, questions: Questions },
+    /// No run of the specification explains one of the program's answers.
+    Differed(Box<Difference>),
 }
 
 /// Tests a program that replaces one node, in random runs. `ask` passes a line of JSON to the
@@ -98,12 +79,12 @@ pub fn drive(
 ///
 /// # Errors
 /// If the settings do not fit the deployment, or the program does not answer as it has to.
-pub fn test_program(
+pub fn drive(
     deployment: &Deployment,
     settings: &Settings,
     host: &dyn Host,
     mut ask: impl FnMut(&str) -> Result<String, String> + Send,
-) -> Result<Tested> {
+) -> Result<Report> {
     stack::ample_once(|| {
         let subject = &Subject::new(deployment, host)?;
         let model = &subject.model;
@@ -127,7 +108,7 @@ pub fn test_program(
                     let found = driver.shrink(found).map_err(broken)?;
                     let keeps_states = settings.keeps_states;
                     let difference = Difference::new(&found, schedule, subject, keeps_states);
-                    return Ok(Tested::from_difference(difference));
+                    return Ok(Report::from_difference(difference));
                 }
             }
         }
@@ -137,17 +118,18 @@ pub fn test_program(
                 "add `[[messages]]` or `[[clients]]` to the configuration, or choose another node";
             return Err(Error::input(format!("`{node}` has had no event in any run")).help(help));
         }
-        let report = Report::Followed(format!(
-            "{}: the program matches the specification of node {node} in {}, with {}\n",
+        let summary = format!(
+            "{}: the program matches the specification of node {node} in {}, with {}",
             deployment.name(),
             count_with_noun(settings.runs, "run"),
             count_with_noun(coverage.questions(), "answer")
-        ));
+        );
         let mut left_out = left_out_by_default_limits(deployment, settings, cut_runs);
         let absent = coverage.absent_messages(model);
         let reason = "no run included such a message";
         left_out.add(Omission::named(OmissionKind::Message, absent, reason).accepted());
-        Ok(Tested { report, left_out, questions: Some(Questions::from_coverage(&coverage)) })
+        let questions = Questions::from_coverage(&coverage);
+        Ok(Report { comparison: Comparison::Followed { summary, questions }, left_out })
     })
 }
 
@@ -190,22 +172,36 @@ fn build_environment(settings: &Settings, subject: &Subject) -> Result<Environme
     })
 }
 
-impl Tested {
+impl Report {
     fn from_difference(difference: Difference) -> Self {
         let left_out = difference.left_out();
-        Self { report: Report::Differed(difference.into()), left_out, questions: None }
+        Self { comparison: Comparison::Differed(difference.into()), left_out }
+    }
+
+    /// The run in which the program has differed from the specification, if there is one.
+    pub fn difference(&self) -> Option<&Difference> {
+        match &self.comparison {
+            Comparison::Followed { .. } => None,
+            Comparison::Differed(difference) => Some(difference),
+        }
     }
 
     /// Returns [`Answer::No`] if the program differs from the specification. Otherwise the list of
     /// what was left out determines the answer.
     pub fn answer(&self) -> Answer {
-        if self.report.answer() == Answer::No { Answer::No } else { self.left_out.answer() }
+        let differs = self.difference().is_some_and(|it| it.answer() == Answer::No);
+        if differs { Answer::No } else { self.left_out.answer() }
     }
 
     /// Renders the report as text, with the list of what was left out above its last line.
     pub fn text(&self, style: &Style) -> String {
-        let questions = self.questions.as_ref().map(Questions::text).unwrap_or_default();
-        questions + &self.left_out.above_last_line(&self.report.text(style), style)
+        let (head, body) = match &self.comparison {
+            Comparison::Followed { summary, questions } => {
+                (questions.text(), format!("{summary}\n"))
+            }
+            Comparison::Differed(difference) => (String::new(), difference.text(style)),
+        };
+        head + &self.left_out.above_last_line(&body, style)
     }
 
     /// Returns the report as one line of JSON. The manual describes the fields.
@@ -218,37 +214,19 @@ impl Tested {
             reason: Option<&'a str>,
             questions: Option<&'a Questions>,
         }
-        let (summary, difference) = match &self.report {
-            Report::Followed(line) => (line.trim_end().to_owned(), None),
-            Report::Differed(difference) => (difference.summary(), Some(difference)),
+        let (summary, questions) = match &self.comparison {
+            Comparison::Followed { summary, questions } => (summary.clone(), Some(questions)),
+            Comparison::Differed(difference) => (difference.summary(), None),
         };
+        let difference = self.difference();
         let details = Details {
             verdict: json_verdict(self.answer()),
             summary,
             seed: difference.and_then(|difference| difference.seed()),
             reason: difference.map(|difference| difference.reason()),
-            questions: self.questions.as_ref(),
+            questions,
         };
         json::report_line("drive", self.answer(), &self.left_out, &details)
-    }
-}
-
-impl Report {
-    /// Returns [`Answer::Yes`] if the program followed the specification in all runs.
-    pub fn answer(&self) -> Answer {
-        match self {
-            Self::Followed(_) => Answer::Yes,
-            Self::Differed(difference) => difference.answer(),
-        }
-    }
-
-    /// Renders the report as text: either the summary line, or the run in which the program
-    /// differed.
-    pub fn text(&self, style: &Style) -> String {
-        match self {
-            Self::Followed(line) => line.clone(),
-            Self::Differed(difference) => difference.text(style),
-        }
     }
 }
 

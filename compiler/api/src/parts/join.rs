@@ -30,18 +30,10 @@ pub struct Joined {
     /// The overall answer. Without a violation, it is [`Answer::Unknown`] if a part is missing or a
     /// claim was not evaluated.
     pub answer: Answer,
-    /// The numbers of parts, runs or states, and the verdicts.
+    /// The numbers of parts, runs or states, the verdicts, and what was left out.
     pub text: String,
     /// The shortest run with a violation, or else a run that seems to stall.
     pub worst: Option<Counterexample>,
-}
-
-/// The combined results of several parts of a search, with the list of what they left out.
-#[non_exhaustive]
-pub struct Sum {
-    /// The answer, the text and the counterexample. The text includes the list of what was left
-    /// out.
-    pub joined: Joined,
     /// What the parts have not checked, and the parts that are missing.
     pub left_out: LeftOut,
     /// The number of parts that have reported.
@@ -49,7 +41,7 @@ pub struct Sum {
     reached: Reached,
 }
 
-impl Sum {
+impl Joined {
     /// Returns the report as one line of JSON. The manual describes the fields.
     pub fn json(&self) -> String {
         #[derive(Serialize)]
@@ -61,7 +53,7 @@ impl Sum {
             #[serde(skip_serializing_if = "Reached::is_empty")]
             reached: &'a Reached,
         }
-        let Joined { answer, text, worst } = &self.joined;
+        let Self { answer, text, worst, .. } = self;
         let verdict = match answer {
             Answer::Yes => "no violation found",
             Answer::Unknown => "incomplete",
@@ -160,19 +152,11 @@ impl Placed {
     }
 }
 
-/// Combines the results of parts like [`sum`], but reports what was left out only in the text.
-///
-/// # Errors
-/// Those of [`sum`].
-pub fn join(files: &dyn Files, paths: &[String]) -> Result<Joined> {
-    Ok(sum(files, paths)?.joined)
-}
-
 /// Reads the result lines of parts from the files `paths`, and combines them into one report.
 ///
 /// # Errors
 /// If a line is damaged, the parts belong to different searches, or two jobs have runs in common.
-pub fn sum(files: &dyn Files, paths: &[String]) -> Result<Sum> {
+pub fn join(files: &dyn Files, paths: &[String]) -> Result<Joined> {
     let mut left_out = LeftOut::default();
     let all = read_part_reports(files, paths, &mut left_out)?;
     let count = count_parts(&all)?;
@@ -224,13 +208,13 @@ pub fn sum(files: &dyn Files, paths: &[String]) -> Result<Sum> {
     };
     let answer = if sum.worst_run().is_some() { Answer::No } else { left_out.answer() };
     let stall = if let Results::Mixed(tally) = &sum { tally.stall.as_ref() } else { None };
-    let joined = Joined { answer, text: head + &body, worst: sum.worst_run().or(stall).cloned() };
+    let worst = sum.worst_run().or(stall).cloned();
     let reached = match sum {
         Results::Runs(survey) => survey.reached,
         Results::Search(_) => Reached::default(),
         Results::Mixed(tally) => tally.reached,
     };
-    Ok(Sum { joined, left_out, parts: reported, reached })
+    Ok(Joined { answer, text: head + &body, worst, left_out, parts: reported, reached })
 }
 
 /// Reads the reports of parts from the files `paths`, ignoring all other lines. A file without any

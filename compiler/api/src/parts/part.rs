@@ -52,14 +52,9 @@ impl Part {
     }
 
     /// Returns the JSON line that reports this part's `results`: a [`Survey`](crate::sim::Survey),
-    /// a [`Tally`](crate::verify::Tally) or a [`MixedTally`](super::MixedTally).
-    pub fn line(self, origin: Origin<'_>, results: &impl Serialize) -> String {
-        self.line_with_texts(origin, &[], results)
-    }
-
-    /// Returns the report line like [`Self::line`], for a search that also read [further
-    /// files](crate::verify::Report::additional_input_texts).
-    pub fn line_with_texts(
+    /// a [`Tally`](crate::verify::Tally) or a [`MixedTally`](super::MixedTally). The search has
+    /// also read the [`further_texts`](crate::verify::Report::additional_input_texts).
+    pub fn line(
         self,
         origin: Origin<'_>,
         further_texts: &[String],

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use evc_deployment::Deployment;
 use evc_driver::{Analysis, Files};
-use evc_prove::{Assumption, FAIR_DELIVERY, NO_FAULTS};
 use evc_reference::Run;
 use evc_runtime::Value;
 use evc_runtime::trace::{Summary, Trace};
+use evc_solver::Assumption;
 
 use crate::proof::{evaluate_on_run, first_internal_output};
 
@@ -37,13 +37,13 @@ pub fn find_broken_assumptions(
     let has_fault = trace.is_some_and(|trace| trace.summary().faults > 0);
     for assumption in assumed {
         let is_met = match assumption {
-            Assumption::Declared { name, .. } if name == FAIR_DELIVERY => {
+            Assumption::FairDelivery => {
                 // Unless the proof assumes that no step fails, the specification itself cannot fail
                 // at run time. An error then comes from a function in the configuration.
                 let has_own_fault = has_fault && !assumes_no_faults(assumed);
                 Some(trace.is_none_or(delivers_fairly) && !has_own_fault)
             }
-            Assumption::Declared { name, .. } if name == NO_FAULTS => Some(!has_fault),
+            Assumption::NoFaults => Some(!has_fault),
             Assumption::Constraint { proposition, .. }
             | Assumption::Declared { proposition, .. } => {
                 evaluate_on_run(proposition, with_proof, files, deployment, &run)
@@ -77,7 +77,7 @@ pub fn find_broken_assumptions(
 
 /// Returns whether `assumed` includes the assumption that no step fails at run time.
 pub fn assumes_no_faults(assumed: &[Assumption]) -> bool {
-    assumed.iter().any(|it| matches!(it, Assumption::Declared { name, .. } if name == NO_FAULTS))
+    assumed.iter().any(|it| matches!(it, Assumption::NoFaults))
 }
 
 /// Whether a complete run has no loss and no crash.

@@ -1,7 +1,7 @@
 //! Draws the step at which an induction fails. Each process has a column, and the received message
 //! appears between the states before and after the step.
 
-use evc_prove::{Change, Row};
+use evc_solver::{Change, Row};
 
 /// The maximum width of the table. If it would be wider, the processes are drawn one below the
 /// other.

@@ -9,7 +9,8 @@ use evc_driver::{Analysis, FewerPasses};
 use evc_ir::System;
 use evc_lower::Passes;
 use evc_lower::observe::Method;
-use evc_prove::{ProveError, Sameness, Solver};
+use evc_prove::Sameness;
+use evc_solver::{ProveError, Solver};
 
 use super::text;
 use crate::answer::Answer;

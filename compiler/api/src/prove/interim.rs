@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use evc_prove::Progress;
+use evc_solver::Progress;
 
 use crate::host::Host;
 

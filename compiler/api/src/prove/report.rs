@@ -4,8 +4,9 @@ use std::fmt;
 
 use evc_base::SourceMap;
 use evc_chart::sequence::Chart;
-use evc_prove::{Findings, Sameness};
+use evc_prove::Sameness;
 use evc_runtime::trace::Trace;
+use evc_solver::Findings;
 
 use super::compiled::{self, Compared};
 use super::interim::Outcome;

@@ -12,11 +12,11 @@ use evc_deployment::{Deployment, Reading};
 use evc_driver::Analysis;
 use evc_driver::config::Override;
 use evc_ir::System;
-use evc_prove::Task;
 use evc_runtime::Loc;
 use evc_runtime::sim::Schedule;
 use evc_runtime::trace::Trace;
 use evc_sim::{Needs, Resources, Run, Scheme, Simulation};
+use evc_solver::Task;
 
 use super::trial::{beside, has_fresh_restarts};
 use crate::discovery;

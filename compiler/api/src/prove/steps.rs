@@ -7,12 +7,12 @@ use evc_config::{Byzantine, Limits};
 use evc_deduce::Deduction;
 use evc_driver::{Analysis, is_proof_warning, snapshot};
 use evc_ir::System;
-use evc_prove::{
-    Assumption, Control, Findings, Lemmas, Progress, ProveError, Refusal, Sameness, Solver, Task,
-    Verdict,
-};
+use evc_prove::{Lemmas, Sameness};
 use evc_reference::Reference;
 use evc_runtime::stack;
+use evc_solver::{
+    Assumption, Control, Findings, Progress, ProveError, Refusal, Solver, Task, Verdict,
+};
 
 use super::compiled::{Compared, Lowering};
 use super::interim::Interim;
@@ -36,8 +36,9 @@ const INSTALL: &str = "install a recent z3 with `pip install z3-solver`, and put
 const FEW_STATES: u64 = 20_000;
 
 /// The settings of a proof.
-#[derive(Clone, Debug, Default)]
-pub struct Settings {
+#[derive(Clone)]
+#[non_exhaustive]
+pub struct Settings<'a> {
     /// The claims to prove; all if none is named.
     pub check: Vec<String>,
     /// Whether to check only that the compiled automata do what the classes define.
@@ -45,12 +46,6 @@ pub struct Settings {
     /// The configuration in which to look for a run that violates a claim, proved or not. The
     /// default is the one beside the specification.
     pub configuration: Option<PathBuf>,
-}
-
-/// Options for a user who is still writing a proof.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Draft {
     /// The number of the simulated runs on which the lemmas are checked before the solver starts.
     pub runs: u64,
     /// Whether only the lemmas and claims that the settings name are tried, with all others
@@ -58,11 +53,24 @@ pub struct Draft {
     pub is_alone: bool,
     /// Whether the first lemma or claim that fails ends the proof, without any search.
     pub stops_at_failure: bool,
+    /// Receives each section of the report, except the conclusion, as soon as it is available. An
+    /// error ends the proof.
+    pub on_section: Option<&'a OnSection<'a>>,
 }
 
-impl Default for Draft {
+type OnSection<'a> = dyn Fn(&Report, Section) -> Result + Sync + 'a;
+
+impl Default for Settings<'_> {
     fn default() -> Self {
-        Self { runs: RUNS, is_alone: false, stops_at_failure: false }
+        Self {
+            check: Vec::new(),
+            only_same: false,
+            configuration: None,
+            runs: RUNS,
+            is_alone: false,
+            stops_at_failure: false,
+            on_section: None,
+        }
     }
 }
 
@@ -73,42 +81,16 @@ impl Default for Draft {
 /// If there is no solver, the lemmas have errors, or the settings name something unknown.
 pub fn prove(
     specification: &Specification,
-    settings: &Settings,
+    settings: &Settings<'_>,
     host: &dyn Host,
 ) -> Result<Report> {
-    prove_each(specification, settings, host, |_, _| Ok(()))
-}
-
-/// Proves the claims like [`prove`], and calls `show` with each section of the report, except the
-/// conclusion, as soon as it is available.
-///
-/// # Errors
-/// As for [`prove`], and if `show` fails.
-pub fn prove_each(
-    specification: &Specification,
-    settings: &Settings,
-    host: &dyn Host,
-    show: impl FnMut(&Report, Section) -> Result + Send,
-) -> Result<Report> {
-    prove_draft(specification, settings, &Draft { runs: 0, ..Draft::default() }, host, show)
-}
-
-/// Proves the claims like [`prove_each`], with the options in `draft` for a proof that may still
-/// contain false lemmas.
-///
-/// # Errors
-/// Those of [`prove_each`].
-pub fn prove_draft(
-    specification: &Specification,
-    settings: &Settings,
-    draft: &Draft,
-    host: &dyn Host,
-    mut show: impl FnMut(&Report, Section) -> Result + Send,
-) -> Result<Report> {
+    let mut show = |report: &Report, section| {
+        settings.on_section.map_or(Ok(()), |on_section| on_section(report, section))
+    };
     stack::ample_once(|| {
         let mut report = Report::new(specification.path(), specification.analysis.sources.clone());
         let interim = &Interim::new(host);
-        let prover = Prover { specification, settings, draft, host, interim };
+        let prover = Prover { specification, settings, host, interim };
         report.is_only_sameness = settings.only_same;
         report.unselected = prover.unselected_claims();
         match prover.run_all_phases(&mut report, &mut show) {
@@ -142,8 +124,7 @@ impl<E: Into<Error>> From<E> for Stop {
 /// The inputs of a proof.
 struct Prover<'a> {
     specification: &'a Specification,
-    settings: &'a Settings,
-    draft: &'a Draft,
+    settings: &'a Settings<'a>,
     host: &'a dyn Host,
     interim: &'a Interim<'a>,
 }
@@ -156,7 +137,7 @@ impl Prover<'_> {
         report: &mut Report,
         show: &mut dyn FnMut(&Report, Section) -> Result,
     ) -> Result<(), Stop> {
-        let Self { specification, settings, draft, host, interim } = *self;
+        let Self { specification, settings, host, interim } = *self;
         let analysis = &specification.analysis;
         let system = lower_to_automata(analysis)?;
         // Errors in the proof file are reported before any slow work starts.
@@ -179,7 +160,7 @@ impl Prover<'_> {
             Some(proof) if settings.check.is_empty() => remove_only_searched_claims(proof)?,
             _ => Vec::new(),
         };
-        let searches = !draft.is_alone && !draft.stops_at_failure;
+        let searches = !settings.is_alone && !settings.stops_at_failure;
         let mut false_lemma = None;
         if let Some(proof) = &proof
             && let Some(lemma) = self.find_false_lemma(proof, &system)?
@@ -203,7 +184,7 @@ impl Prover<'_> {
         }
 
         let mut solver = self.start_solver()?;
-        if !draft.is_alone {
+        if !settings.is_alone {
             self.compare_programs(&system, report, &mut solver)?;
             self.compare_proved_system(proof.as_ref(), report, &mut solver)?;
             show(report, Section::Sameness)?;
@@ -383,7 +364,7 @@ impl Prover<'_> {
 
     /// Checks the lemmas on simulated runs, and returns the first lemma found to be false.
     fn find_false_lemma(&self, proof: &Analysis, system: &System) -> Result<Option<FalseLemma>> {
-        let Self { specification, settings, draft, host, .. } = *self;
+        let Self { specification, settings, host, .. } = *self;
         // An unknown name in `--check` skips the runs; the prover reports it later.
         let claims = self.selected_claims();
         let is_known = |name: &String| {
@@ -391,16 +372,16 @@ impl Prover<'_> {
                 || proof.hir.defs.iter().any(|def| def.name == name)
                 || proof.hir.properties.iter().any(|property| property.name == name)
         };
-        if draft.runs == 0 || !settings.check.iter().all(is_known) {
+        if settings.runs == 0 || !settings.check.iter().all(is_known) {
             return Ok(None);
         }
         let mut task = self.prover_task(Some(proof));
         // With ghost state or contracts, each claim needs all lemmas.
-        if !draft.is_alone && evc_deduce::applies(&proof.hir, &proof.sources) {
+        if !settings.is_alone && evc_deduce::applies(&proof.hir, &proof.sources) {
             task.selected = &[];
         }
         let runs = Runs { host, specification, system, proof, task };
-        let lemma = runs.find_false_lemma(settings.configuration.as_deref(), draft.runs);
+        let lemma = runs.find_false_lemma(settings.configuration.as_deref(), settings.runs);
         host.proving(None);
         lemma
     }
@@ -431,9 +412,9 @@ impl Prover<'_> {
         names.claims().into_iter().map(|claim| (names.kind(claim), names.name(claim))).collect()
     }
 
-    /// Calls `prove` with a `Control` that carries the draft's options and collects progress.
+    /// Calls `prove` with a `Control` that carries the settings and collects progress.
     fn with_prover_control<T>(&self, prove: impl FnOnce(&Control<'_>) -> T) -> T {
-        let Draft { is_alone, stops_at_failure, .. } = *self.draft;
+        let Settings { is_alone, stops_at_failure, .. } = *self.settings;
         let progress = &|progress: Progress<'_>| self.interim.handle_progress(progress);
         // The failures of an earlier induction are obsolete once a new one starts.
         self.interim.failed.take();

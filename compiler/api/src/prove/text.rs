@@ -4,10 +4,8 @@ use evc_base::{SourceMap, Span, count_with_noun, join_with_and, quoted_list};
 use evc_chart::Palette;
 use evc_deduce::Failure;
 use evc_driver::config::Override;
-use evc_prove::{
-    Assumption, Counterexample, FAIR_DELIVERY, Findings, Judgement, NO_FAULTS, OTHER_LEMMAS,
-    Refusal, Sameness, Verdict,
-};
+use evc_prove::Sameness;
+use evc_solver::{Assumption, Counterexample, Findings, Judgement, OTHER_LEMMAS, Refusal, Verdict};
 use evc_verify::Status;
 
 use super::breach::Breach;
@@ -126,7 +124,7 @@ pub fn render_verdicts(verdicts: &Verdicts, style: &Style) -> String {
 /// Describes an item of the line `assumed`, and names the kind of what would be a bare name.
 fn describe_assumption(assumption: &Assumption) -> String {
     match assumption {
-        Assumption::Declared { name, .. } if name != FAIR_DELIVERY && name != NO_FAULTS => {
+        Assumption::Declared { name, .. } => {
             format!("the proposition `{name}`")
         }
         _ => assumption.to_string(),
@@ -161,7 +159,7 @@ fn is_inductive(judgement: &Judgement) -> bool {
 fn describe_failure_model(verdicts: &Verdicts) -> String {
     let inductive = verdicts.findings.judgements.iter().filter(|it| is_inductive(it));
     let (ranked, others): (Vec<&Judgement>, Vec<_>) =
-        inductive.partition(|judgement| has_assumption(judgement, FAIR_DELIVERY));
+        inductive.partition(|judgement| judgement.lists(&Assumption::FairDelivery));
     if ranked.is_empty() {
         return [if verdicts.has_liars() { LYING } else { HONEST }, FAULTS].concat();
     }
@@ -174,11 +172,6 @@ fn describe_failure_model(verdicts: &Verdicts) -> String {
          run-time errors\n",
         list_names(&names)
     )
-}
-
-/// Returns whether `judgement` depends on the assumption `name`.
-fn has_assumption(judgement: &Judgement, name: &str) -> bool {
-    judgement.assumed.iter().any(|assumed| assumed == name)
 }
 
 /// Describes the proof method and the keyword that selected it. Returns `None` for a plain proof.
@@ -429,10 +422,10 @@ fn overturned_verdict(
     let not_proved = |reason: &str| Some((Answer::Unknown, format!("not proved: {reason}")));
     let (claim, breach) = match searched.refutation.as_ref()? {
         Refutation::Run { claim, breach } => (claim, breach),
-        Refutation::Fault if has_assumption(judgement, NO_FAULTS) => {
-            return not_proved(&format!(
-                "its proof assumes `{NO_FAULTS}`, but the run below has a run-time error"
-            ));
+        Refutation::Fault if judgement.lists(&Assumption::NoFaults) => {
+            return not_proved(
+                "its proof assumes `no faults`, but the run below has a run-time error",
+            );
         }
         Refutation::Fault => return None,
         Refutation::Miscompiled => return not_proved("the cross-check finds a miscompilation"),

@@ -11,8 +11,8 @@ use evc_config::{Failures, Limits, Recoveries};
 use evc_deployment::{Deployment, Reading};
 use evc_driver::config::Override;
 use evc_driver::{Analysis, Files};
-use evc_prove::{Assumption, Findings, Judgement, Verdict};
 use evc_reference::{Claim, Reference};
+use evc_solver::{Assumption, Findings, Judgement, Verdict};
 use evc_verify::{Settings, Status};
 
 use super::breach::{Breach, assumes_no_faults, find_broken_assumptions};

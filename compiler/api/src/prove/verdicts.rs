@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use evc_base::{SourceMap, Span};
 use evc_deduce::Deduction;
 use evc_driver::Analysis;
-use evc_prove::{Assumption, Counterexample, Findings, Judgement, Verdict};
+use evc_solver::{Assumption, Counterexample, Findings, Judgement, Verdict};
 
 use super::interim::Failed;
 use super::runs::FalseLemma;

@@ -19,7 +19,7 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::left_out::LeftOut;
 use crate::style::Style;
-use crate::verify::{self, Question, Selection};
+use crate::verify::{self, Question};
 
 /// The settings of the mixed schedule.
 #[derive(Clone, Copy, Debug)]
@@ -92,14 +92,10 @@ pub fn mixed_runs(
 /// Makes the mixed runs of `search`, with all claims, and without the limits of a search.
 fn make_runs(
     deployment: &Deployment,
-    search: &verify::Settings,
+    search: &verify::Settings<'_>,
     host: &dyn Host,
 ) -> Result<verify::Report> {
-    let deployment = &deployment.without_cuts_of_runs();
-    // A sample of runs cannot show that a claim is vacuous.
-    let mut all = Selection::all_claims();
-    all.is_one_of_several = true;
-    verify::verify_selected(deployment, search, &all, host, |_| Ok(()))
+    verify::verify(&deployment.without_cuts_of_runs(), search, host)
 }
 
 /// Translates the simulation `settings` into the verification settings that produce the mixed runs
@@ -109,7 +105,7 @@ fn to_verify_settings(
     Mixed { calm_steps }: Mixed,
     share: Share,
     runs: Range<u64>,
-) -> Result<verify::Settings> {
+) -> Result<verify::Settings<'static>> {
     reject_unsupported_options(settings)?;
     let run = &settings.run;
     let usual = evc_sim::Settings::default();
@@ -133,7 +129,15 @@ fn to_verify_settings(
         ..evc_verify::Settings::default()
     };
     let question = Question::Claims(settings.check.clone());
-    Ok(verify::Settings { search, question, ..verify::Settings::default() })
+    // A sample of runs cannot show that a claim is vacuous.
+    let is_one_of_several = true;
+    Ok(verify::Settings {
+        search,
+        question,
+        is_one_of_several,
+        ignores_list: true,
+        ..verify::Settings::default()
+    })
 }
 
 /// Fails if the settings contain an option that the mixed schedule does not support.

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use evc_deployment::{Remembered, install_interpreted, install_processes};
+use evc_deployment::{Remembered, install_processes};
 use evc_interp::Message;
 use evc_reference::ReferenceProcess;
+use evc_runtime::erased::{AnyProcess, AnySchema};
 use evc_runtime::sim::World;
 use evc_runtime::trace::{Posted, Trace, Written};
-use evc_runtime::{Loc, Process, Schema, stack};
+use evc_runtime::{Fault, Loc, Process, Schema, stack};
 use evc_sim::{Liars, Recorded, Run, Simulation};
 
 use super::prepared::Prepared;
@@ -79,43 +80,35 @@ pub fn play(
             }
             (Engine::Interp, Some(system)) => {
                 let program = deployment.program(system)?;
-                play_with_processes(
-                    simulation,
-                    player,
-                    program.schema(),
-                    install_interpreted(&program, simulation.process_locations())?,
-                )
+                let at = |loc| AnyProcess::installed(program.at(loc));
+                play_with_processes(simulation, player, AnySchema::new(program.schema()), &at)
             }
             (Engine::Native, Some(system)) => {
                 with_generated_program(host, deployment, system, |program| {
-                    let nodes =
-                        install_processes(simulation.process_locations(), |loc| program.at(loc))?;
-                    play_with_processes(simulation, player, program.schema(), nodes)
+                    let at = |loc| AnyProcess::installed(program.at(loc));
+                    play_with_processes(simulation, player, AnySchema::new(program.schema()), &at)
                 })
             }
             (Engine::Reference, _) | (_, None) => {
                 let reference = deployment.reference()?;
-                let at = |loc| ReferenceProcess::<Message>::at(&reference, loc);
-                play_with_processes(
-                    simulation,
-                    player,
-                    reference.schema(),
-                    install_processes(simulation.process_locations(), at)?,
-                )
+                let at =
+                    |loc| AnyProcess::installed(ReferenceProcess::<Message>::at(&reference, loc));
+                play_with_processes(simulation, player, AnySchema::new(reference.schema()), &at)
             }
         };
         prepared.build_report(run?, claims, Order::Interactive)
     })
 }
 
-/// Starts a world with the processes `nodes`, lets `player` take the steps, and returns the
-/// resulting run.
-fn play_with_processes<P: Process, S: Schema<Msg = P::Msg> + Clone>(
+/// Starts a world with the processes that `at` installs, lets `player` take the steps, and returns
+/// the resulting run. The processes are boxed, so that a player is compiled once for all engines.
+fn play_with_processes(
     simulation: &Simulation<'_>,
     player: &impl Player,
-    schema: S,
-    nodes: Vec<(Loc, Option<P>)>,
+    schema: AnySchema,
+    at: &dyn Fn(Loc) -> Result<Option<AnyProcess>, Fault>,
 ) -> Result<Run> {
+    let nodes = install_processes(simulation.process_locations(), at)?;
     let start = simulation.initial_world(schema, nodes)?;
     let script = simulation.script.map(Recorded::parse_all_steps).transpose()?;
     let game = Game {

@@ -298,7 +298,7 @@ fn load_trace(files: &Arc<dyn Files>, paths: &[PathBuf], config: &Config) -> Res
 }
 
 /// Returns whether the trace at `path` can be read line by line, and more than once. This is false
-/// for pipes, other encodings, lines that end in a lone carriage return, and traces of real nodes.
+/// for pipes, files with a byte-order mark, and traces of real nodes.
 /// It is also false for an unreadable file, which [`load_trace`] then reports.
 fn is_streamable(files: &dyn Files, path: &Path) -> bool {
     let mut head = Vec::new();
@@ -307,5 +307,4 @@ fn is_streamable(files: &dyn Files, path: &Path) -> bool {
         && files.reader(path).and_then(read).is_ok()
         && head.starts_with(START)
         && head.ends_with(b"\n")
-        && !head.trim_ascii_end().contains(&b'\r')
 }

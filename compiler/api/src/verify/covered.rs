@@ -1,9 +1,8 @@
 //! Describes what a search has covered.
 
-use std::borrow::Borrow;
 use std::collections::BTreeSet;
 
-use evc_base::{count_with_noun, join_with_and};
+use evc_base::{count_with_noun, join_with_and, join_with_or};
 use evc_deployment::Deployment;
 use evc_runtime::Loc;
 use evc_runtime::sim::Recovery;
@@ -295,16 +294,6 @@ pub fn describe_clients(deployment: &Deployment) -> String {
         text.push_str(&format!("client: sends {times}{values} to {}\n", join_with_or(&nodes)));
     }
     text
-}
-
-/// Lists alternatives for a sentence, as in `delayed, lost or duplicated`.
-fn join_with_or<S: Borrow<str>>(choices: &[S]) -> String {
-    match choices {
-        [others @ .., last] if !others.is_empty() => {
-            format!("{} or {}", others.join(", "), last.borrow())
-        }
-        _ => choices.concat(),
-    }
 }
 
 /// Lists `nodes` for a sentence, as in `` `a` and `b` ``.

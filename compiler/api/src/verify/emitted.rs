@@ -57,8 +57,8 @@ pub fn generate_rust_test(
     let network = found.network;
     let sources = &deployment.analysis.sources;
     let system = lower_to_automata(&deployment.analysis)?;
-    let rust = evc_codegen::generate(&system, sources);
-    let rust = rust.map_err(|found| Diagnostics::new(sources, found))?;
+    // The test needs the module, so a specification that has none gets no test.
+    evc_codegen::generate(&system, sources).map_err(|found| Diagnostics::new(sources, found))?;
     let name = deployment.name();
     let (does, kept) = match &claim {
         Some(("refines", claim)) => {
@@ -74,7 +74,7 @@ pub fn generate_rust_test(
         text.push_str(&format!("//! {line}\n"));
     }
     text.push_str(&file_head(network));
-    text.push_str(&format!("\n{}\n\n", rust.declaration()));
+    text.push_str(&format!("\nevc_net::program!(Specification, {:?}, spec);\n\n", system.name));
     let configuration =
         string_literal(&(test_configuration_toml(deployment) + &extra_messages_toml(found)));
     text.push_str(&format!(

@@ -4,7 +4,7 @@ use std::sync::{Once, OnceLock};
 
 use evc_deployment::Deployment;
 use evc_driver::{Analysis, Files};
-use evc_prove::Task;
+use evc_solver::Task;
 use evc_verify::{LemmaJudge, Lemmas};
 
 use crate::host::Host;

@@ -118,7 +118,7 @@ impl Report {
     }
 
     /// Returns [`Answer::Yes`] if all claims are verified, or a run reaches the goal. If the
-    /// [selection](super::Selection) has expectations, the answer says whether all of them are met.
+    /// [settings](super::Settings) have expectations, the answer says whether all of them are met.
     pub fn answer(&self) -> Answer {
         let of_searches = match &self.comparison {
             Some(comparison) => comparison.answer,

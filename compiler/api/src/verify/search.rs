@@ -13,7 +13,6 @@ use super::case::Case;
 use super::lemmas::ProofFile;
 use super::omissions::{self, Demand};
 use super::report::Report;
-use super::selection::Selection;
 use super::settings::{Engine, Question, Settings, Task, resolve_scope};
 use super::vacuous::VacuousClaims;
 use crate::advice;
@@ -25,55 +24,12 @@ use crate::specification::lower_to_automata;
 /// Checks the claims of a specification in every reachable state, or looks for a run to a goal.
 ///
 /// # Errors
-/// If the settings do not fit the deployment, or the specification cannot be compiled.
-pub fn verify(deployment: &Deployment, settings: &Settings, host: &dyn Host) -> Result<Report> {
-    verify_each(deployment, settings, host, |_| Ok(()))
-}
-
-/// Verifies like [`verify`], and calls `show` with each case as soon as its search ends.
-///
-/// # Errors
-/// As for [`verify`], and if `show` fails.
-pub fn verify_each(
-    deployment: &Deployment,
-    settings: &Settings,
-    host: &dyn Host,
-    show: impl FnMut(&Case) -> Result + Send,
-) -> Result<Report> {
-    verify_selected(deployment, settings, &Selection::default(), host, show)
-}
-
-/// Verifies like [`verify_each`], but checks only the claims in `selection`, or compares the
-/// verdicts with those that it expects.
-///
-/// # Errors
-/// As for [`verify_each`], and if the selection or the configuration names something that is not a
-/// claim.
-pub fn verify_selected(
-    deployment: &Deployment,
-    settings: &Settings,
-    selection: &Selection,
-    host: &dyn Host,
-    show: impl FnMut(&Case) -> Result + Send,
-) -> Result<Report> {
-    search_cases(deployment, settings, selection, None, host, show)
-}
-
-/// Verifies like [`verify_selected`], but only with mixed runs that are guided by `trace`. Half of
-/// the runs continue from all steps of the trace that are still possible, and half from a random
-/// prefix of those steps. A trace of real nodes has one file per program.
-///
-/// # Errors
-/// As for [`verify_selected`], and if the settings have an upgrade, or the trace belongs to another
-/// specification.
-pub fn follow(
-    deployment: &Deployment,
-    settings: &Settings,
-    selection: &Selection,
-    trace: &[PathBuf],
-    host: &dyn Host,
-    show: impl FnMut(&Case) -> Result + Send,
-) -> Result<Report> {
+/// If the settings do not fit the deployment, they or the configuration name something that is not
+/// a claim, or the specification cannot be compiled.
+pub fn verify(deployment: &Deployment, settings: &Settings<'_>, host: &dyn Host) -> Result<Report> {
+    if settings.follow.is_empty() {
+        return search_cases(deployment, settings, host);
+    }
     if settings.upgrade.is_some() {
         return Err(Error::environment("a trace does not record when nodes are upgraded")
             .help("leave out `--from` or `--follow`"));
@@ -82,7 +38,7 @@ pub fn follow(
     settings.search.route = None;
     settings.search.mixing.share = Share::All;
     // A bound could cut the trace short, so that its bug would wrongly appear to be fixed.
-    search_cases(&deployment.without_bound(), &settings, selection, Some(trace), host, show)
+    search_cases(&deployment.without_bound(), &settings, host)
 }
 
 /// Reads the trace that mixed runs follow, and adds its client requests to `scope`.
@@ -101,21 +57,18 @@ fn read_advice_into_scope(
     Ok(advice)
 }
 
-/// Runs a search for each set of Byzantine nodes in turn, and builds the report. Mixed runs follow
-/// `trace`, if it is given.
+/// Runs a search for each set of Byzantine nodes in turn, and builds the report.
 fn search_cases(
     deployment: &Deployment,
-    settings: &Settings,
-    selection: &Selection,
-    trace: Option<&[PathBuf]>,
+    settings: &Settings<'_>,
     host: &dyn Host,
-    mut show: impl FnMut(&Case) -> Result + Send,
 ) -> Result<Report> {
     stack::ample_once(|| {
-        let selected = selection.apply(deployment, settings)?;
+        let selected = settings.select(deployment)?;
         let deployment = selected.deployment.as_ref().unwrap_or(deployment);
         let settings = &selected.settings;
         let mut task = settings.resolve(deployment, host)?;
+        let trace = Some(&settings.follow).filter(|trace| !trace.is_empty());
         let advice =
             trace.map(|trace| read_advice_into_scope(trace, deployment, &mut task.scope, host));
         let advice = advice.transpose()?;
@@ -170,7 +123,9 @@ fn search_cases(
                 let mut case = search(task, scope, wanted.as_deref())?;
                 let ends_search = case.is_decisive() || same_claims.len() + 1 == sets_of_liars;
                 case.is_last = ends_search && number == searches.len();
-                show(&case)?;
+                if let Some(on_case) = settings.on_case {
+                    on_case(&case)?;
+                }
                 same_claims.push(case);
                 if ends_search {
                     break;
@@ -179,7 +134,7 @@ fn search_cases(
             left_out.add_all(&omissions::search_omissions(&same_claims, demand));
             cases.append(&mut same_claims);
         }
-        let scenario = selection.scenario().map(str::to_owned);
+        let scenario = settings.scenario().map(str::to_owned);
         let mut report = Report {
             cases,
             sets_of_liars,
@@ -191,7 +146,7 @@ fn search_cases(
         if let Some(expectations) = selected.expectations() {
             report.apply_expectations(expectations, goals);
         }
-        if !selection.is_one_of_several {
+        if !settings.is_one_of_several {
             let mut vacuous = VacuousClaims::default();
             vacuous.record(report.cases());
             report.leave_out_vacuous(&vacuous);

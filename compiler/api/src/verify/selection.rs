@@ -16,24 +16,8 @@ use crate::left_out::{LeftOut, Omission, OmissionKind};
 /// The reason for leaving out a claim that the configuration does not list.
 const OTHERS_LISTED: &str = "`claims` in `[verify]` selects other claims";
 
-/// Selects which claims a verification checks, and whether their verdicts are compared with
-/// expectations. The default selects the claims that the configuration lists, or else all claims,
-/// without expectations. A search for a goal ignores the selection.
-#[derive(Clone, Debug, Default)]
-#[non_exhaustive]
-pub struct Selection {
-    /// The claims or propositions that are checked instead of the default, if any are named.
-    pub only: Vec<String>,
-    /// Whether the verdicts are compared with `[verify.expect]`, if the configuration has that
-    /// table.
-    pub has_expectations: bool,
-    /// Whether other verifications may test a claim that is vacuous in this one. The caller then
-    /// collects the [`VacuousClaims`](super::VacuousClaims).
-    pub is_one_of_several: bool,
-    scenario: Option<Scenario>,
-    /// Whether the list `claims` of the configuration has no effect.
-    ignores_list: bool,
-}
+/// The reason given for a claim, scenario or specification that [`Settings::only`] does not select.
+pub const OTHERS_SELECTED: &str = "`--only` selects other claims";
 
 /// A claim with its expected verdict. Several claims can have the same name.
 pub(super) struct Expectation {
@@ -42,12 +26,12 @@ pub(super) struct Expectation {
     pub verdict: Expected,
 }
 
-/// The result of applying a selection: the claims, goals and settings to verify.
-pub(super) struct Selected {
+/// The claims, goals and settings to verify.
+pub(super) struct Selected<'a> {
     /// The deployment with the parameters of the scenario, if there is one.
     pub deployment: Option<Deployment>,
     /// The settings, extended by the scenario's failures and by all named propositions.
-    pub settings: Settings,
+    pub settings: Settings<'a>,
     /// The selected claims with their expected verdicts; `None` selects all claims.
     pub claims: Option<Vec<Expectation>>,
     /// The goals, each with the expected result of its search.
@@ -60,22 +44,12 @@ pub(super) struct Selected {
     pub is_test: bool,
 }
 
-impl Selection {
-    /// The reason given for a claim, scenario or specification that `only` does not select.
-    pub const OTHERS_SELECTED: &str = "`--only` selects other claims";
-
-    /// Selects all claims, ignoring the configuration's list. Commands other than `evc verify` need
-    /// this.
-    pub(crate) fn all_claims() -> Self {
-        Self { ignores_list: true, ..Self::default() }
-    }
-
-    /// Returns a copy of this selection for each scenario of the configuration. If `only` names
-    /// claims, it keeps only the scenarios that check one of them or a proposition that `settings`
-    /// names.
-    pub fn scenarios(&self, deployment: &Deployment, settings: &Settings) -> Vec<Self> {
+impl<'a> Settings<'a> {
+    /// Returns a copy of these settings for each scenario of the configuration. If `only` names
+    /// claims, it keeps only the scenarios that check one of them or a proposition of the question.
+    pub fn scenarios(&self, deployment: &Deployment) -> Vec<Self> {
         let is_checked =
-            |name: &String| matches!(&settings.question, Question::Claims(it) if it.contains(name));
+            |name: &String| matches!(&self.question, Question::Claims(it) if it.contains(name));
         let is_named = |name: &String| self.only.contains(name) || is_checked(name);
         let is_selected = |it: &evc_config::Expectation| is_named(&it.claim.text);
         let all = deployment.configuration.suite.scenarios.iter();
@@ -84,17 +58,17 @@ impl Selection {
         wanted.map(|scenario| Self { scenario: Some(scenario.clone()), ..self.clone() }).collect()
     }
 
-    /// The name of its scenario, if it has one.
+    /// The name of the scenario, if one is verified.
     pub fn scenario(&self) -> Option<&str> {
         self.scenario.as_ref().map(|scenario| &*scenario.name)
     }
 
-    /// Resolves the selected names to claims and goals, and applies the scenario. `settings` take
-    /// precedence over the scenario.
-    pub(super) fn apply(&self, deployment: &Deployment, settings: &Settings) -> Result<Selected> {
+    /// Resolves the selected names to claims and goals, and applies the scenario. The other
+    /// settings take precedence over the scenario.
+    pub(super) fn select(&self, deployment: &Deployment) -> Result<Selected<'a>> {
         let mut selected = Selected {
             deployment: None,
-            settings: settings.clone(),
+            settings: self.clone(),
             claims: None,
             goals: Vec::new(),
             is_scenario: self.scenario.is_some(),
@@ -103,7 +77,7 @@ impl Selection {
         };
         let suite = &deployment.configuration.suite;
         let is_suite = self.scenario.is_some() || self.has_expectations && !suite.is_empty();
-        let Question::Claims(checked) = &settings.question else { return Ok(selected) };
+        let Question::Claims(checked) = &self.question else { return Ok(selected) };
         let (only, others_selected) = self.chosen_names(suite);
         if only.is_empty() && !is_suite {
             return Ok(selected);
@@ -114,8 +88,7 @@ impl Selection {
         if let Some(scenario) = &self.scenario {
             table = Some(&scenario.expectations);
             selected.deployment = Some(with_scenario_parameters(deployment, scenario)?);
-            selected.settings.search.failures =
-                settings.search.failures.clone().or(&scenario.failures);
+            selected.settings.search.failures = self.search.failures.clone().or(&scenario.failures);
         }
         let expected = |name: &String| {
             let found = table?.iter().find(|expectation| expectation.claim.text == *name);
@@ -145,8 +118,7 @@ impl Selection {
                     selected.goals.push(goal.clone());
                 } else {
                     let name = &goal.name.text;
-                    let omission =
-                        Omission::named(OmissionKind::Claim, [name], Self::OTHERS_SELECTED);
+                    let omission = Omission::named(OmissionKind::Claim, [name], OTHERS_SELECTED);
                     selected.left_out.add(omission.accepted());
                 }
             }
@@ -161,13 +133,13 @@ impl Selection {
     /// claims. A scenario names its own claims, so the configuration's list does not apply to it.
     fn chosen_names(&self, suite: &Suite) -> (Vec<String>, &'static str) {
         if !self.only.is_empty() || self.scenario.is_some() || self.ignores_list {
-            return (self.only.clone(), Self::OTHERS_SELECTED);
+            return (self.only.clone(), OTHERS_SELECTED);
         }
         (suite.claims.iter().map(|claim| claim.text.clone()).collect(), OTHERS_LISTED)
     }
 }
 
-impl Selected {
+impl Selected<'_> {
     /// Groups the claims into searches; `None` means all claims. A violation ends a search, so each
     /// claim that is expected to be violated gets its own search.
     pub(super) fn claims_per_search(&self) -> Vec<Option<Vec<Claim>>> {

@@ -1,18 +1,24 @@
 //! The settings of a verification, and the scope to which they resolve.
 
+use std::path::PathBuf;
+
+use evc_config::Scenario;
 use evc_driver::Silent;
 use evc_reference::{Claim, Reference};
 use evc_verify::{Resources, Scope};
 
+use super::case::Case;
 use super::upgrade::Upgrade;
 use super::{bound, reach};
 use crate::deployment::Deployment;
 use crate::error::Result;
 use crate::host::Host;
 
-/// The settings of a verification. The default leaves all choices to the configuration.
-#[derive(Clone, Debug, Default)]
-pub struct Settings {
+/// The settings of a verification. The default leaves all choices to the configuration: it checks
+/// the claims that the configuration lists, or else all claims, without expected verdicts.
+#[derive(Clone, Default)]
+#[non_exhaustive]
+pub struct Settings<'a> {
     /// The failures, the Byzantine nodes, the limits and the search order.
     pub search: evc_verify::Settings,
     /// What the search looks for.
@@ -21,6 +27,24 @@ pub struct Settings {
     pub engine: Engine,
     /// The upgrade that the nodes go through, if any.
     pub upgrade: Option<Upgrade>,
+    /// The claims or propositions that are checked instead of the default, if any are named.
+    pub only: Vec<String>,
+    /// Whether the verdicts are compared with `[verify.expect]`, if the configuration has that
+    /// table.
+    pub has_expectations: bool,
+    /// Whether other verifications may test a claim that is vacuous in this one. The caller then
+    /// collects the [`VacuousClaims`](super::VacuousClaims).
+    pub is_one_of_several: bool,
+    /// The files of a trace. If there are any, the search consists of mixed runs. Half of them
+    /// continue from all steps of the trace that are still possible, and half from a random prefix
+    /// of those steps.
+    pub follow: Vec<PathBuf>,
+    /// Receives each case as soon as its search ends. An error ends the verification.
+    pub on_case: Option<&'a (dyn Fn(&Case) -> Result + Sync)>,
+    pub(crate) scenario: Option<Scenario>,
+    /// Whether the list `claims` of the configuration has no effect, as in commands other than
+    /// `evc verify`.
+    pub(crate) ignores_list: bool,
 }
 
 /// What a search looks for.
@@ -58,7 +82,7 @@ pub struct Task {
     question: Question,
 }
 
-impl Settings {
+impl Settings<'_> {
     /// Resolves these settings into a task. They take precedence over the configuration.
     ///
     /// # Errors

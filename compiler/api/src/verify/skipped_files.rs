@@ -3,6 +3,7 @@
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
+use evc_config::encoding::decoded;
 use evc_driver::Files;
 
 use crate::discovery::{self, Pair, Role, has_extension, has_main, token_texts};
@@ -117,9 +118,8 @@ fn misnamed_file_omission(files: &dyn Files, path: &Path) -> Option<Omission> {
         return None;
     }
     let mut head = Vec::new();
-    files.reader(path).ok()?.take(HEAD_BYTES_MAX).read_to_end(&mut head).ok()?;
-    let head = String::from_utf8_lossy(&head);
-    let head = head.trim_start_matches('\u{feff}');
+    decoded(files.reader(path).ok()?).take(HEAD_BYTES_MAX).read_to_end(&mut head).ok()?;
+    let head = &*String::from_utf8_lossy(&head);
     let reason = if head.contains("[verify") && Role::classify(head) == Role::Verified {
         "the name of a configuration has to end in `.toml`"
     } else if head.contains("specification") && is_whole_specification(head) {

@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 use super::layout::{Frame, Label, Point, Route, compute_layout};
 use super::sizes::{LINE, LOOP, PADDING, Size, displayed_text};
 use super::{Arrow, Block, Graph};
+use crate::markup::escape_xml;
 use evc_deployment::columns::printable;
 
 const STYLE: &str = "\
@@ -37,7 +38,7 @@ pub fn render_svg(graph: &Graph) -> String {
          markerHeight=\"7\" orient=\"auto\">\
          <path class=\"head\" d=\"M0 0L8 4L0 8z\"/></marker></defs>\n\
          <rect class=\"paper\" width=\"{width}\" height=\"{height}\"/>\n",
-        escape_xml(&graph.title),
+        escape_xml(&printable(&graph.title)),
     );
     for (at, (block, frame)) in graph.boxes.iter().zip(&layout.frames).enumerate() {
         write_box(&mut out, at, block, frame);
@@ -111,13 +112,9 @@ fn write_lines(out: &mut String, class: &str, corner: Point, lines: &[String]) {
     let x = corner.x;
     for (at, line) in (0..).zip(lines) {
         let y = corner.y + ASCENT + at * LINE;
-        let text = escape_xml(&displayed_text(line));
-        let whole = escape_xml(line);
+        let text = escape_xml(&printable(&displayed_text(line)));
+        let whole = escape_xml(&printable(line));
         let more = if text == whole { String::new() } else { format!("<title>{whole}</title>") };
         let _ = writeln!(out, "<text class=\"{class}\" x=\"{x}\" y=\"{y}\">{text}{more}</text>");
     }
-}
-
-fn escape_xml(text: &str) -> String {
-    printable(text).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use super::{Block, Graph};
+use crate::markup::escape_xml;
 
 /// Renders `graph` in Graphviz's DOT language. An arrow becomes a line such as
 /// `n0 -> n1 [label="ping"];`.
@@ -27,18 +28,15 @@ pub fn render_dot(graph: &Graph) -> String {
 
 /// Renders `graph` as a Mermaid flowchart. An arrow becomes a line such as `n0 -->|"ping"| n1`.
 pub fn render_mermaid(graph: &Graph) -> String {
-    let quoted = |text: &str| {
-        text.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;").replace('>', "&gt;")
-    };
     let mut out = String::from("flowchart TD\n");
     for (at, Block { title, lines, outside }) in graph.boxes.iter().enumerate() {
-        let lines: String = lines.iter().map(|line| format!("<br>{}", quoted(line))).collect();
-        let text = format!("\"<b>{}</b>{lines}\"", quoted(title));
+        let lines: String = lines.iter().map(|line| format!("<br>{}", escape_xml(line))).collect();
+        let text = format!("\"<b>{}</b>{lines}\"", escape_xml(title));
         let (open, close) = if *outside { ("([", "])") } else { ("[", "]") };
         let _ = writeln!(out, "  n{at}{open}{text}{close}");
     }
     for arrow in &graph.arrows {
-        let labels: Vec<_> = arrow.labels.iter().map(|label| quoted(label)).collect();
+        let labels: Vec<_> = arrow.labels.iter().map(|label| escape_xml(label)).collect();
         let label = labels.join("<br>");
         let label = if label.is_empty() { label } else { format!("|\"{label}\"|") };
         let _ = writeln!(out, "  n{} -->{label} n{}", arrow.from, arrow.to);

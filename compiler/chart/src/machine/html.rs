@@ -4,8 +4,9 @@
 //! A page is one file that loads nothing else. Without scripts, it still shows everything.
 
 use crate::machine::automaton::StateMachine;
-use crate::machine::picture::{escape_xml, render_svg};
+use crate::machine::picture::render_svg;
 use crate::machine::text;
+use crate::markup::escape_xml;
 
 const STYLE: &str = include_str!("html/page.css");
 const PROGRAM: &str = include_str!("html/page.js");

@@ -18,7 +18,6 @@ use crate::graph;
 use crate::machine::automaton::StateMachine;
 use crate::machine::diagram::state_diagram;
 use grid::Grid;
-pub use svg::escape_xml;
 
 /// Renders `machine` as an SVG picture: as a grid if possible, and otherwise as a graph.
 pub fn render_svg(machine: &StateMachine) -> String {

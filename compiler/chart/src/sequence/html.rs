@@ -6,6 +6,7 @@
 
 use super::colours::{COUNT, css_colours};
 use super::{Chart, render_text};
+use crate::markup::escape_xml;
 
 mod data;
 #[cfg(test)]
@@ -27,17 +28,17 @@ const PROGRAM: [&str; 5] = [
 
 /// Renders a chart as an HTML file.
 pub fn render_html(chart: &Chart) -> String {
-    let title = escape_html(&format!("{}: {}", chart.spec, chart.circumstances));
+    let title = escape_xml(&format!("{}: {}", chart.spec, chart.circumstances));
     // A width of 0 forces the list form, because lanes drawn with characters are useless to screen
     // readers.
-    let listing = escape_html(&render_text(&chart.folded(TEXT_EVENTS_MAX), Some(0)));
+    let listing = escape_xml(&render_text(&chart.folded(TEXT_EVENTS_MAX), Some(0)));
     let violated = chart.violated.as_ref();
-    let violated = violated.map(|claim| format!(" <b>{}</b>", escape_html(&claim.title)));
+    let violated = violated.map(|claim| format!(" <b>{}</b>", escape_xml(&claim.title)));
     let parts = [
         ("title", title),
         ("style", format!("{STYLE}{}", colour_css())),
-        ("spec", escape_html(&chart.spec)),
-        ("circumstances", escape_html(&chart.circumstances)),
+        ("spec", escape_xml(&chart.spec)),
+        ("circumstances", escape_xml(&chart.circumstances)),
         ("violated", violated.unwrap_or_default()),
         ("listing", listing),
         ("data", data::chart_json(chart)),
@@ -68,9 +69,4 @@ fn colour_css() -> String {
     let light = all(|(light, _)| light);
     let dark = all(|(_, dark)| dark);
     format!("{light}\n@media (prefers-color-scheme:dark){{{dark}}}\n")
-}
-
-/// Escapes a text for HTML.
-fn escape_html(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }

@@ -12,6 +12,7 @@ mod schedule;
 
 use std::rc::Rc;
 
+use evc_deployment::shorten_run;
 use evc_interp::Message;
 use evc_runtime::json::write_value;
 use evc_runtime::trace::Recovery;
@@ -151,25 +152,17 @@ impl<'a> Driver<'a> {
     /// # Errors
     /// As [`Self::run`].
     pub fn shrink(&mut self, mut difference: Difference) -> Result<Difference, ProtocolError> {
-        let mut length = difference.steps.len().div_ceil(2);
-        while length > 0 {
-            let before = difference.steps.len();
-            let mut start = 0;
-            while start < difference.steps.len() {
-                let all = difference.steps.iter().enumerate();
-                let mut rest = all
-                    .filter(|(at, _)| !(start..start + length).contains(at))
-                    .map(|(_, step)| step);
-                let next = &mut |run: &Run<'_>| rest.find_map(|step| adapt_step(run, step));
-                match self.play_steps(Session::new(self.model), usize::MAX, next)? {
-                    Outcome::Differed(shorter) => difference = shorter,
-                    Outcome::Followed { .. } => start += length,
+        shorten_run(difference.steps.clone(), |steps| {
+            let mut rest = steps.iter();
+            let next = &mut |run: &Run<'_>| rest.find_map(|step| adapt_step(run, step));
+            match self.play_steps(Session::new(self.model), usize::MAX, next)? {
+                Outcome::Differed(shorter) => {
+                    difference = shorter;
+                    Ok(Some(difference.steps.clone()))
                 }
+                Outcome::Followed { .. } => Ok(None),
             }
-            if length > 1 || difference.steps.len() == before {
-                length /= 2;
-            }
-        }
+        })?;
         Ok(difference)
     }
 

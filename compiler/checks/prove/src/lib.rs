@@ -78,12 +78,6 @@ mod symbolic;
 mod tests;
 mod theory;
 
-// The released signatures of `evc-api` name these types through this crate, so they are re-exported
-// here.
-pub use evc_solver::{
-    Assumption, Cache, Change, Control, Counterexample, FAIR_DELIVERY, Findings, Judgement,
-    NO_FAULTS, OTHER_LEMMAS, Program, Progress, ProveError, Refusal, Row, Solver, Task, Verdict,
-};
 pub use learn::{Lemmas, complete, learn};
 pub use proof::prove;
 pub use same::{Aspect, Mismatch, Occasion, Sameness, same, same_as_proved, same_by_method};

@@ -389,12 +389,9 @@ fn findings_after_vacuity_check(
     Ok(findings)
 }
 
-/// Returns the names of the `Declared` assumptions among `assumptions`, which a verdict lists.
+/// Returns the names of those `assumptions` that a verdict lists.
 fn declared_names(assumptions: &[Assumption]) -> impl Iterator<Item = String> {
-    assumptions.iter().filter_map(|assumption| match assumption {
-        Assumption::Declared { name, .. } => Some(name.clone()),
-        _ => None,
-    })
+    assumptions.iter().filter_map(Assumption::name).map(str::to_owned)
 }
 
 /// Returns, for each step, the condition that the main class handles the step's message at the

@@ -17,10 +17,10 @@ use evc_ir::{Direction, MessageId, ParamId, System};
 use evc_runtime::rng::Rng;
 use evc_runtime::{Effects, Loc, Process, Value};
 use evc_solver::Satisfiability;
+use evc_solver::Solver;
 use expect_test::expect;
 
 use self::literals::Literals;
-use crate::Solver;
 use crate::invariants::contracts::establish_contract;
 use crate::logic::context::Interpretation;
 use crate::logic::query::Effort;

@@ -89,8 +89,7 @@
 //!   Dolev, A. Yao, 1983).
 //! - `search/strategies`: depth first, random walks and swarms (G. Holzmann, R. Joshi, A. Groce,
 //!   2011).
-//! - `search/witness`, `search/minimize`: reconstruct shortest counterexamples, and shrink other
-//!   counterexamples by delta debugging (A. Zeller, R. Hildebrandt, 2002).
+//! - `search/witness`: reconstructs shortest counterexamples.
 //! - `liveness`: fair strongly connected components in which a property stays unfulfilled (O.
 //!   Lichtenstein, A. Pnueli, 1985; R. Tarjan, 1972).
 
@@ -151,7 +150,6 @@ pub use report::{
 pub use search::breadth_first::refinement::check_refinement;
 pub use search::breadth_first::{Options, Orders, Reduction, explore, explore_with_observer};
 pub use search::late::{LateBudget, LateReductions, LateRules};
-pub use search::minimize::shorten_run;
 pub use search::single_process::{NoAutomaton, explore_process};
 pub use search::spill::{Disk, File};
 pub use search::strategies::{Strategy, explore_with_strategy};

@@ -3,7 +3,6 @@
 mod batches;
 pub(crate) mod breadth_first;
 pub(crate) mod late;
-pub(crate) mod minimize;
 pub(crate) mod options;
 pub(crate) mod partition;
 pub(crate) mod shard;

@@ -6,9 +6,10 @@ use evc_hir::{Hir, MessageId};
 use evc_interp::Message;
 use evc_ir::System;
 use evc_reference::{Reference, ReferenceProcess};
+use evc_runtime::erased::{AnyProcess, AnySchema};
 use evc_runtime::remote::Remote;
 use evc_runtime::trace::Trace;
-use evc_runtime::{Fault, FaultKind, Header, Record, Site};
+use evc_runtime::{Fault, FaultKind, Header, Loc, Record, Site};
 
 use crate::error::{Outcome, SimError};
 use crate::simulation::{Run, Simulation};
@@ -25,7 +26,7 @@ impl Simulation<'_> {
     pub fn run_generated(&self, program: &Remote) -> Outcome<Run> {
         let schema = program.schema().with_ranges(self.action_headers_where(Hir::has_delay_range)?);
         let schema = schema.with_deadlines(self.action_headers_where(Hir::is_deadline)?);
-        self.run(schema, install_processes(self.process_locations(), |loc| program.at(loc))?)
+        self.run_boxed(AnySchema::new(schema), &|loc| AnyProcess::installed(program.at(loc)))
     }
 
     /// Returns the headers of the actions that satisfy `is_meant`.
@@ -44,8 +45,18 @@ impl Simulation<'_> {
     pub fn run_reference(&self) -> Outcome<Run> {
         let analysis = &self.deployment.analysis;
         let reference = Reference::new(&analysis.hir, &analysis.sources, &self.deployment.values)?;
-        let at = |loc| ReferenceProcess::<Message>::at(&reference, loc);
-        self.run(reference.schema(), install_processes(self.process_locations(), at)?)
+        let at = |loc| AnyProcess::installed(ReferenceProcess::<Message>::at(&reference, loc));
+        self.run_boxed(AnySchema::new(reference.schema()), &at)
+    }
+
+    /// Runs the simulation with an engine whose steps take far longer than a box, so that the slow
+    /// engines share one copy of the scheduler.
+    fn run_boxed(
+        &self,
+        schema: AnySchema,
+        at: &dyn Fn(Loc) -> Result<Option<AnyProcess>, Fault>,
+    ) -> Outcome<Run> {
+        self.run(schema, install_processes(self.process_locations(), at)?)
     }
 
     /// Runs the simulation with both the IR interpreter and the reference interpreter. Fails at the

@@ -195,17 +195,6 @@ impl Survey {
         !self.names.is_empty()
     }
 
-    /// Returns whether every claim was evaluated in every run.
-    pub fn is_evaluated(&self) -> bool {
-        self.counts.iter().all(|count| count.not_evaluated == 0)
-    }
-
-    /// Returns whether some claim was not evaluated in some run, for a reason other than that the
-    /// run was incomplete.
-    pub fn has_refusal(&self) -> bool {
-        !self.refusals.is_empty()
-    }
-
     /// Lists the claims that some runs have not evaluated.
     pub fn unevaluated_claims(&self) -> Vec<Unevaluated<'_>> {
         let mut found = Vec::new();

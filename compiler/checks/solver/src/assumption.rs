@@ -5,17 +5,7 @@ use std::fmt;
 
 use evc_hir::Expr;
 
-/// The name of the [`Assumption::Declared`] that each ranking adds. It cannot clash with a name in
-/// a specification, because those contain no spaces. evml cannot express this assumption, so its
-/// proposition is `true`.
-pub const FAIR_DELIVERY: &str = "fair delivery";
-
-/// The name of the [`Assumption::Declared`] that a ranking also adds if the specification has an
-/// operation that may fail at run time. Its proposition is also `true`.
-pub const NO_FAULTS: &str = "no faults";
-
-/// A statement that a proof relies on. This type is part of the released interface of `evc-api`, so
-/// no variant may be added.
+/// A statement that a proof relies on.
 #[derive(Clone, Debug)]
 pub enum Assumption {
     /// The constraint of a parameter holds.
@@ -25,14 +15,17 @@ pub enum Assumption {
         /// The constraint.
         proposition: Expr,
     },
-    /// The proposition of an `assume` holds in each state, or a run has [`FAIR_DELIVERY`] or
-    /// [`NO_FAULTS`].
+    /// The proposition of an `assume` holds in each state.
     Declared {
         /// The name of the assumption.
         name: String,
         /// The proposition.
         proposition: Expr,
     },
+    /// Each message arrives, and no node fails. Each ranking assumes this.
+    FairDelivery,
+    /// No step has a run-time error. A ranking assumes this if an operation may fail.
+    NoFaults,
     /// The parameter with this name decides equality.
     Decider(String),
     /// The message with this name, which an included file declares as an input, comes only from
@@ -51,17 +44,29 @@ pub enum Assumption {
     CompiledAsDefined,
 }
 
+impl Assumption {
+    /// The name under which a verdict lists the assumption, if only some verdicts rely on it. The
+    /// names in a specification have no spaces, so they differ from the others.
+    pub fn name(&self) -> Option<&str> {
+        match self {
+            Self::Declared { name, .. } => Some(name),
+            Self::FairDelivery => Some("fair delivery"),
+            Self::NoFaults => Some("no faults"),
+            _ => None,
+        }
+    }
+}
+
 impl fmt::Display for Assumption {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Constraint { name, .. } => write!(f, "the constraint on the parameter `{name}`"),
-            Self::Declared { name, .. } if name == FAIR_DELIVERY => write!(
-                f,
-                "`{name}` (each message arrives, no node crashes or stops, and no function defined \
-                 in the configuration has a run-time error)"
+            Self::FairDelivery => f.write_str(
+                "`fair delivery` (each message arrives, no node crashes or stops, and no function \
+                 defined in the configuration has a run-time error)",
             ),
-            Self::Declared { name, .. } if name == NO_FAULTS => {
-                write!(f, "`{name}` (no step has a run-time error, such as an overflow)")
+            Self::NoFaults => {
+                f.write_str("`no faults` (no step has a run-time error, such as an overflow)")
             }
             Self::Declared { name, .. } => write!(f, "`{name}`"),
             Self::Decider(name) => write!(f, "that the parameter `{name}` decides equality"),

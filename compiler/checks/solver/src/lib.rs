@@ -12,7 +12,7 @@ mod task;
 mod verdict;
 mod witness;
 
-pub use assumption::{Assumption, FAIR_DELIVERY, NO_FAULTS};
+pub use assumption::Assumption;
 pub use control::{Control, OTHER_LEMMAS, Progress};
 pub use counterexample::{Change, Counterexample, Row};
 pub use dialogue::Dialogue;

@@ -61,6 +61,11 @@ pub struct Judgement {
 }
 
 impl Judgement {
+    /// Returns whether the verdict lists `assumption` by its [name](Assumption::name).
+    pub fn lists(&self, assumption: &Assumption) -> bool {
+        self.assumed.iter().any(|name| Some(name.as_str()) == assumption.name())
+    }
+
     /// Creates the judgement on a contract, or on the stability of a predicate.
     pub fn auxiliary(name: String, verdict: Verdict) -> Self {
         Self {
@@ -94,7 +99,7 @@ impl Findings {
     pub fn assumed_by(&self, index: usize) -> Vec<Assumption> {
         let judgement = self.judgements.get(index).expect("the index is that of a judgement");
         let is_used = |assumption: &&Assumption| match assumption {
-            Assumption::Declared { name, .. } => judgement.assumed.contains(name),
+            _ if assumption.name().is_some() => judgement.lists(assumption),
             Assumption::OneProcess => judgement.kind == REFINES,
             _ => true,
         };

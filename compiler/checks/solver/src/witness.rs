@@ -9,10 +9,7 @@ use std::collections::BTreeSet;
 
 use evc_hir::scope::{Scope, apply_scope, reduce_application, scope_with_pattern};
 use evc_hir::ty::{Con, GenericId, TyId, View};
-use evc_hir::{
-    Builtin, Connective, DataFunction, DefId, Expr, ExprKind, Hir, LocalId, Quantifier, TypeDefId,
-    TypeDefKind,
-};
+use evc_hir::{Builtin, Connective, DataFunction, DefId, Expr, ExprKind, Hir, LocalId, Quantifier};
 
 use crate::verdict::Refusal;
 
@@ -163,7 +160,7 @@ impl<'a> Witnesses<'a> {
         let outer = self.plain_generics.clone();
         if let ExprKind::Global(id, types) = &head.kind {
             for (generic, ty) in self.hir[*id].scheme.generics.iter().zip(types) {
-                if self.has_integers(*ty, &BTreeSet::new()) {
+                if self.has_integers(*ty) {
                     self.plain_generics.remove(generic);
                 } else {
                     self.plain_generics.insert(*generic);
@@ -224,7 +221,7 @@ impl<'a> Witnesses<'a> {
 
     /// Returns whether the variable of `search` fits if `body` has the value `truth`.
     fn fits(&self, search: &Search, body: &Expr, truth: bool) -> bool {
-        !self.has_integers(self.hir[search.variable].scheme.ty, &BTreeSet::new())
+        !self.has_integers(self.hir[search.variable].scheme.ty)
             || self.implied_bounds(search, body, truth) == Bounds::BOTH
     }
 
@@ -249,27 +246,11 @@ impl<'a> Witnesses<'a> {
         reads == arguments
     }
 
-    /// Returns whether a value of `ty` may contain an `Int`. `open` has the recursive types that
-    /// are being visited.
-    fn has_integers(&self, ty: TyId, open: &BTreeSet<TypeDefId>) -> bool {
-        self.hir.types.any_part(ty, &|view| match view {
+    /// Returns whether a value of `ty` may contain an `Int`.
+    fn has_integers(&self, ty: TyId) -> bool {
+        self.hir.any_type_within(ty, &|view| match view {
             View::Con(Con::Int | Con::Msg, _) => true,
             View::Generic(id) => !self.plain_generics.contains(&id),
-            View::Con(Con::Named(id, _), _) if !open.contains(id) => {
-                let open = &(open | &BTreeSet::from([*id]));
-                match &self.hir[*id].kind {
-                    TypeDefKind::Data(constructors) => {
-                        constructors.iter().any(|it| self.has_integers(it.ty, open))
-                    }
-                    TypeDefKind::Abstract(inner) => self.has_integers(*inner, open),
-                    TypeDefKind::Set { implementation } | TypeDefKind::Map { implementation } => {
-                        self.has_integers(implementation.ty, open)
-                    }
-                    TypeDefKind::Constant { .. }
-                    | TypeDefKind::Parameter { .. }
-                    | TypeDefKind::Unread => false,
-                }
-            }
             _ => false,
         })
     }

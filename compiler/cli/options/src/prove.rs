@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use evc_api::prove::{self, Draft, Report, Section, Settings};
+use evc_api::prove::{self, Report, Section, Settings};
 use evc_api::{Answer, Result, discovery};
 
 use crate::frontend::{Frontend, TimeLimit, reject_unless_installed};
@@ -26,7 +26,7 @@ pub struct Arguments {
     #[arg(long, conflicts_with = "same")]
     first: bool,
     /// Check the lemmas on this many simulated runs before the solver starts
-    #[arg(long, value_name = "N", default_value_t = Draft::default().runs)]
+    #[arg(long, value_name = "N", default_value_t = Settings::default().runs)]
     runs: u64,
     /// Only check that the compiled automata, also of each variant, do what the classes define
     #[arg(long, conflicts_with_all = ["check", "config"])]
@@ -54,22 +54,15 @@ pub struct Arguments {
 
 impl Arguments {
     /// Converts the options to the settings of `evc_api`.
-    fn to_settings(&self) -> Settings {
-        Settings {
-            check: self.check.clone(),
-            only_same: self.same,
-            configuration: self.config.clone(),
-        }
-    }
-
-    /// Returns the settings from `--runs`, `--alone` and `--first`, which help with an unfinished
-    /// proof.
-    fn draft_settings(&self) -> Draft {
-        let mut draft = Draft::default();
-        draft.runs = self.runs;
-        draft.is_alone = self.alone;
-        draft.stops_at_failure = self.first;
-        draft
+    fn to_settings(&self) -> Settings<'static> {
+        let mut settings = Settings::default();
+        settings.check.clone_from(&self.check);
+        settings.only_same = self.same;
+        settings.configuration.clone_from(&self.config);
+        settings.runs = self.runs;
+        settings.is_alone = self.alone;
+        settings.stops_at_failure = self.first;
+        settings
     }
 }
 
@@ -99,13 +92,9 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     let specification = arguments.overrides.apply(load(file, frontend)?)?;
     let host = limited.as_deref().unwrap_or(frontend);
     let show = |report: &Report, section| show_section(report, section, arguments, frontend);
-    let report = prove::prove_draft(
-        &specification,
-        &arguments.to_settings(),
-        &arguments.draft_settings(),
-        host,
-        show,
-    )?;
+    let mut settings = arguments.to_settings();
+    settings.on_section = Some(&show);
+    let report = prove::prove(&specification, &settings, host)?;
     // Cancel the time limit, because it could otherwise print a second conclusion.
     drop(limited);
     if let Some(path) = &arguments.query {

@@ -10,8 +10,8 @@ use std::path::PathBuf;
 use clap::ValueEnum;
 use evc_api::parts::Part;
 use evc_api::verify::{
-    self, Byzantine, Delays, Keeping, Limits, Mixing, Question, SearchSettings, Selection,
-    Settings, Share, Shortcut, Strategy, Upgrade,
+    self, Byzantine, Delays, Keeping, Limits, Mixing, Question, SearchSettings, Settings, Share,
+    Shortcut, Strategy, Upgrade,
 };
 use evc_api::{Error, Failures};
 use evc_search::Network;
@@ -310,31 +310,26 @@ impl Arguments {
     }
 
     /// Converts the options to the settings of `evc_api`.
-    pub fn to_settings(&self) -> Settings {
-        Settings {
-            search: self.search_settings(),
-            question: match &self.reach {
-                Some(goal) => Question::Reach(goal.clone()),
-                None => Question::Claims(self.check.clone()),
-            },
-            engine: match self.engine {
-                Engine::Interp => verify::Engine::Interp,
-                Engine::Native => verify::Engine::Native,
-            },
-            upgrade: self.from.clone().map(|old| Upgrade { old, held: self.when_upgraded.clone() }),
-        }
-    }
-
-    /// Returns which claims to check, and whether the configuration's expected verdicts apply. They
-    /// do not apply with `--part`, which leaves the verdict to `evc join`, nor with `--reach`,
-    /// `--agree` or `--follow`.
-    pub fn claim_selection(&self) -> Selection {
-        let mut selection = Selection::default();
-        selection.only.clone_from(&self.only);
-        selection.is_one_of_several = true;
-        selection.has_expectations =
+    pub fn to_settings(&self) -> Settings<'static> {
+        let mut settings = Settings::default();
+        settings.search = self.search_settings();
+        settings.question = match &self.reach {
+            Some(goal) => Question::Reach(goal.clone()),
+            None => Question::Claims(self.check.clone()),
+        };
+        settings.engine = match self.engine {
+            Engine::Interp => verify::Engine::Interp,
+            Engine::Native => verify::Engine::Native,
+        };
+        settings.upgrade =
+            self.from.clone().map(|old| Upgrade { old, held: self.when_upgraded.clone() });
+        settings.only.clone_from(&self.only);
+        settings.follow.clone_from(&self.follow);
+        settings.is_one_of_several = true;
+        // `--part` leaves the verdict to `evc join`, and the other options ask other questions.
+        settings.has_expectations =
             self.part.is_none() && self.reach.is_none() && !self.agree && self.follow.is_empty();
-        selection
+        settings
     }
 
     fn search_settings(&self) -> SearchSettings {

@@ -42,8 +42,6 @@ enum Emit {
     Typescript,
     /// The same in Go.
     Go,
-    /// The client in Python as evc 0.1.1 has written it, with classes for options.
-    PythonTagged,
 }
 
 impl Emit {
@@ -53,7 +51,6 @@ impl Emit {
             Self::Crate | Self::Rust | Self::Ir => None,
             Self::Python => Some(Language::Python),
             Self::Typescript => Some(Language::TypeScript),
-            Self::PythonTagged => Some(Language::TaggedPython),
             Self::Go => Some(Language::Go),
         }
     }
@@ -162,20 +159,16 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         Emit::Ir => print_or_write(&evc_driver::dump::ir(&system), arguments.out.as_deref()),
         Emit::Rust => {
             let rust = of_variant(generate_rust(&system, &analysis)?);
-            let rust = match &arguments.out {
-                Some(out) => {
-                    print(&package::cargo_instructions(out)?)?;
-                    package::adapt_to_project_runtime(rust, &system, out)?
-                }
-                None => rust,
-            };
-            let rust = with_declared_names(rust, arguments.out.as_deref())?;
+            if let Some(out) = &arguments.out {
+                print(&package::cargo_instructions(out)?)?;
+                package::check_project_runtime(out)?;
+            }
             print_or_write(
                 &package::with_origin(module_of(&rust), &analysis),
                 arguments.out.as_deref(),
             )
         }
-        Emit::Python | Emit::PythonTagged | Emit::Typescript | Emit::Go => {
+        Emit::Python | Emit::Typescript | Emit::Go => {
             unreachable!("a client is written above")
         }
         Emit::Crate if variant == Variant::Interpreted => {
@@ -215,23 +208,6 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
             confirm_and_print_path(&compiled.program, confirmation.as_ref())
         }
     }
-}
-
-/// Makes the generated Rust use the declared names of types, unless the existing module at `out`
-/// already uses other names. Prints any warnings about names.
-fn with_declared_names<'a>(rust: Rust<'a>, out: Option<&Path>) -> Outcome<Rust<'a>> {
-    // Reading a device or a pipe would wait for input.
-    let existing = match out.filter(|out| out.is_file()) {
-        Some(out) => std::fs::read(out).map_err(|error| {
-            environment_error(format!("cannot read `{}`: {error}", out.display()))
-        })?,
-        None => Vec::new(),
-    };
-    let rust = rust.with_declared_names(&String::from_utf8_lossy(&existing));
-    for warning in rust.name_warnings() {
-        writeln!(std::io::stderr(), "warning: {warning}").map_err(environment_error)?;
-    }
-    Ok(rust)
 }
 
 /// Runs the `confirmation` of `program`, if there is one, and prints the program's path. Removes a
@@ -275,7 +251,7 @@ fn reject_ineffective_options(arguments: &Arguments) -> Outcome {
         Emit::Rust => "--emit rust",
         Emit::Ir => "--emit ir",
         Emit::Crate if arguments.no_compile && variant == Variant::Interpreted => "--no-compile",
-        Emit::Crate | Emit::Python | Emit::PythonTagged | Emit::Typescript | Emit::Go => {
+        Emit::Crate | Emit::Python | Emit::Typescript | Emit::Go => {
             return Ok(());
         }
     };

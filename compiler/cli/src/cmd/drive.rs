@@ -8,7 +8,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use evc_api::conform::drive::{self, Report, Settings};
+use evc_api::conform::drive::{self, Settings};
 use evc_api::discovery::{self, Pair};
 use evc_api::{Disk, Failures};
 use evc_config::{Recoveries, Selection};
@@ -176,9 +176,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let style = terminal::report_style();
     match arguments.schedule {
         Schedule::Random => {
-            let tested =
-                drive::test_program(&deployment, &arguments.random_run_settings(), host, ask)?;
-            if let Report::Differed(difference) = &tested.report {
+            let tested = drive::drive(&deployment, &arguments.random_run_settings(), host, ask)?;
+            if let Some(difference) = tested.difference() {
                 arguments.files.write(&difference.run, host)?;
             }
             let report = if arguments.json { tested.json() } else { tested.text(&style) };

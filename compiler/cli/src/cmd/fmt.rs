@@ -3,14 +3,13 @@
 use std::path::Path;
 
 use evc_base::SourceMap;
-use evc_driver::Disk;
 use evc_driver::rust::Address;
-use evc_runtime::encoding::Saved;
+use evc_driver::{Disk, Loader};
 
 use crate::failure::{Failure, Outcome, environment_error, write};
 use crate::output::{Output, print};
 
-/// Format specifications. Line ends and encoding are kept
+/// Format specifications. Line ends are kept, and the result is UTF-8
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
     /// The specifications; `-` is standard input, which is formatted to standard output
@@ -32,7 +31,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     }
     let mut failed = false;
     for path in &arguments.files {
-        let Saved { text, form } = Disk.open(path).map_err(environment_error)?;
+        let text = Disk.load(path).map_err(environment_error)?;
         let mut sources = SourceMap::new();
         let input = path == "-";
         let name = if input { "<stdin>" } else { path };
@@ -50,9 +49,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
                 print(&format!("{name}\n"))?;
             }
         } else if input {
-            print(&form.encode(&formatted))?;
+            print(&formatted)?;
         } else if formatted != text {
-            write(Path::new(path), &form.encode(&formatted))?;
+            write(Path::new(path), &formatted)?;
         }
     }
     if failed { Err(Failure::Reported) } else { Ok(()) }

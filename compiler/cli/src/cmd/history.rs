@@ -69,7 +69,7 @@ pub fn run(arguments: &Arguments) -> Outcome {
     Inputs::default().with_files(&arguments.files).check_outputs(chart)?;
     let mut answer = Answer::Yes;
     for file in &arguments.files {
-        let report = history::check_with(&Disk, object, file, &settings)?;
+        let report = history::check(&Disk, object, file, &settings)?;
         print(&if arguments.json {
             report.json()
         } else {

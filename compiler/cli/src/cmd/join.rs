@@ -25,10 +25,9 @@ pub struct Arguments {
 /// Prints the combined results of the parts of a search, and writes the shortest counterexample.
 pub fn run(arguments: &Arguments) -> Outcome {
     Inputs::default().with_files(&arguments.files).check_outputs(&arguments.trace)?;
-    let sum = parts::sum(&Disk, &arguments.files)?;
-    let joined = &sum.joined;
+    let joined = parts::join(&Disk, &arguments.files)?;
     if arguments.json {
-        print(&sum.json())?;
+        print(&joined.json())?;
     } else {
         print(&joined.text)?;
     }

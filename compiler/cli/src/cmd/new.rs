@@ -26,11 +26,19 @@ pub struct Arguments {
     /// The folder to create; its last part names the project
     #[arg(value_name = "NAME")]
     folder: PathBuf,
+    /// Create nothing, and replace the copy of evc's runtime in this existing project
+    #[arg(long)]
+    renew: bool,
 }
 
 /// Writes the project, and prints the next steps.
 pub fn run(arguments: &Arguments) -> Outcome {
     let folder = &arguments.folder;
+    if arguments.renew {
+        package::renew_project_runtime(folder)?;
+        let version = env!("CARGO_PKG_VERSION");
+        return print(&format!("The project now has the runtime of evc {version}.\n"));
+    }
     let name = folder.file_name().unwrap_or(folder.as_os_str()).to_string_lossy();
     let taken = |by: &str| {
         let why = format!("the name `{name}` is reserved by {by}");

@@ -22,7 +22,7 @@ use evc_options::overrides::{Overrides, requiring_config};
 use crate::deployment::configure_analysis;
 use crate::failure::{Failure, Outcome, environment_error, input_error, print_error};
 use crate::output::Output;
-use crate::script::Script;
+use crate::script::open_script;
 use crate::terminal;
 use dialogue::{Dialogue, Next};
 
@@ -73,7 +73,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     if std::io::stdin().is_terminal() && std::io::stdout().is_terminal() {
         editor::run_interactive(&mut dialogue, terminal::is_stdout_coloured())
     } else {
-        run_script(&mut dialogue, Script::new(std::io::stdin().lock()))
+        run_script(&mut dialogue, open_script().map_err(environment_error)?)
     }
 }
 

@@ -18,7 +18,7 @@ use evc_runtime::{Loc, Process, Schema};
 
 use crate::failure::{Failure, Outcome, environment_error, write};
 use crate::overwrite::Inputs;
-use crate::script::Script;
+use crate::script::open_script;
 
 mod command;
 
@@ -105,24 +105,18 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
 
     /// Runs the interactive session on standard input and output.
     fn play_at_terminal(self) -> evc_api::Result<(World<P, S>, Trace)> {
-        let lines = std::io::stdin();
-        let prompt = if lines.is_terminal() { "> " } else { "" };
-        let played = self.run_commands(Script::new(lines.lock()), std::io::stdout().lock(), prompt);
-        played.map_err(Failure::into_error)
+        let prompt = if std::io::stdin().is_terminal() { "> " } else { "" };
+        self.run_commands(std::io::stdout().lock(), prompt).map_err(Failure::into_error)
     }
 
     /// Executes commands up to the end of the input or `quit`. Returns the final world and the
     /// trace.
-    fn run_commands(
-        mut self,
-        mut lines: impl BufRead,
-        mut out: impl Write,
-        prompt: &str,
-    ) -> Outcome<(World<P, S>, Trace)> {
-        self.write_output(&mut out, &format!("{}`help` lists the commands\n", self.status_line()))?;
+    fn run_commands(mut self, mut out: impl Write, prompt: &str) -> Outcome<(World<P, S>, Trace)> {
+        let greeting = format!("{}`help` lists the commands\n{prompt}", self.status_line());
+        self.write_output(&mut out, &greeting)?;
+        let mut lines = open_script().map_err(environment_error)?;
         let mut line = Vec::new();
         loop {
-            self.write_output(&mut out, prompt)?;
             line.clear();
             lines.read_until(b'\n', &mut line).map_err(environment_error)?;
             if line.is_empty() {
@@ -134,10 +128,10 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
             let answer = match command::parse(&String::from_utf8_lossy(&line)) {
                 Ok(Some(Command::Quit)) => break,
                 Ok(Some(command)) => self.execute_command(&command),
-                Ok(None) => continue,
+                Ok(None) => String::new(),
                 Err(wrong) => format!("{wrong}\n"),
             };
-            self.write_output(&mut out, &answer)?;
+            self.write_output(&mut out, &(answer + prompt))?;
         }
         let trace = self.build_trace();
         Ok((self.now.world, trace))

@@ -8,7 +8,8 @@ use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::Path;
 
-use evc_prove::Cache;
+use evc_runtime::digest::hexadecimal;
+use evc_solver::Cache;
 use sha2::{Digest, Sha256};
 
 /// The size above which the file is emptied. A proof of Raft adds about 160 kB.
@@ -52,6 +53,5 @@ impl Cache for Answers {
 }
 
 fn sha256_hex(texts: &[&str]) -> String {
-    let digest = texts.iter().fold(Sha256::new(), Digest::chain_update).finalize();
-    digest.iter().map(|byte| format!("{byte:02x}")).collect::<Vec<_>>().concat()
+    hexadecimal(&texts.iter().fold(Sha256::new(), Digest::chain_update).finalize())
 }

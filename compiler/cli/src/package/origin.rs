@@ -35,10 +35,9 @@ fn source_list_lines(analysis: &Analysis) -> Option<String> {
     analysis.file_ids().map(line).collect()
 }
 
-/// Returns the 64-bit FNV-1a hash of `text` in hexadecimal, ignoring carriage returns and a byte
-/// order mark.
+/// Returns the 64-bit FNV-1a hash of `text` in hexadecimal, ignoring carriage returns.
 fn source_digest(text: &str) -> String {
-    let bytes = text.trim_start_matches('\u{feff}').bytes().filter(|byte| *byte != b'\r');
+    let bytes = text.bytes().filter(|byte| *byte != b'\r');
     let digest = bytes.fold(0xcbf2_9ce4_8422_2325, |digest: u64, byte| {
         (digest ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
     });

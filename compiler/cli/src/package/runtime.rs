@@ -38,6 +38,11 @@ pub fn runtime_files() -> Vec<(String, String)> {
     files
 }
 
+/// Returns the folders of the copy that hold only evc's sources.
+pub fn source_folders() -> impl Iterator<Item = String> {
+    CRATES.iter().map(|(folder, ..)| format!("{folder}/src"))
+}
+
 /// Adds all files in `sources` except tests to `files`, with paths below `folder`.
 fn add_source_files(folder: &str, sources: &Dir<'_>, files: &mut Vec<(String, String)>) {
     for entry in sources.entries() {

@@ -13,8 +13,6 @@ const SCRIPT: &str = "build.rs";
 /// Returns the `cargo:rerun-if-…` lines that make cargo rerun a project's build script when evc or
 /// the runtime changes. The result is empty unless that script has started this program.
 ///
-/// The scripts of all releases pass on what evc prints, so old projects get these lines, too.
-///
 /// # Errors
 /// If the script cannot be read, or this program cannot be found.
 pub fn cargo_instructions(out: &Path) -> Outcome<String> {
@@ -22,7 +20,7 @@ pub fn cargo_instructions(out: &Path) -> Outcome<String> {
     // on all files of its package, and printing such an instruction would turn that off.
     let is_in_script = env::var_os("CARGO_CFG_TARGET_OS").is_some()
         && out == Path::new(MODULE)
-        && read_project_file(out, SCRIPT)?
+        && read_project_file(Path::new("."), SCRIPT)?
             .is_some_and(|script| script.contains("rerun-if-changed"));
     if !is_in_script {
         return Ok(String::new());

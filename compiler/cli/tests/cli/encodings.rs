@@ -17,10 +17,8 @@ fn forms(text: &str) -> Vec<(&'static str, Vec<u8>)> {
         ("with a mark", marked.clone().into()),
         ("in UTF-16", utf16(&marked, u16::to_le_bytes)),
         ("in UTF-16, big-endian", utf16(&marked, u16::to_be_bytes)),
-        ("in UTF-16 without a mark", utf16(text, u16::to_le_bytes)),
         ("for Windows", text.replace('\n', "\r\n").into()),
         ("for Windows in UTF-16", utf16(&marked.replace('\n', "\r\n"), u16::to_le_bytes)),
-        ("for old Macs", text.replace('\n', "\r").into()),
     ]
 }
 
@@ -215,6 +213,20 @@ fn an_old_encoding_is_named_with_its_place() {
 }
 
 #[test]
+fn wide_characters_without_a_known_mark_are_refused() {
+    let path = folder("wide characters").join("a.evml");
+    let path = path.to_str().unwrap();
+    let files: [(&[u8], u8); 3] = [(b"l\0e\0", 2), (b"\0l\0e", 1), (b"\xff\xfe\0\0l\0\0\0", 1)];
+    for (bytes, column) in files {
+        fs::write(path, bytes).unwrap();
+        let Ended { status, err, .. } = run(&["check", path]);
+        let why =
+            format!("byte 0x00 in line 1, column {column} is not text; save the file as UTF-8");
+        assert_eq!((status, err), (Some(2), format!("error: cannot read `{path}`: {why}\n")));
+    }
+}
+
+#[test]
 fn places_count_what_an_editor_shows() {
     let folder = folder("places");
     let path = folder.join("a.evml");
@@ -230,18 +242,19 @@ fn places_count_what_an_editor_shows() {
 }
 
 #[test]
-fn formatting_keeps_line_ends_and_encoding() {
+fn formatting_keeps_line_ends_and_writes_utf_8() {
     let folder = folder("formatted line ends");
     let path = folder.join("a.evml");
     let path = path.to_str().unwrap();
     let text = "let  a=1;;\n(* größer *)\nlet  b = 2;;\n";
     let wanted = "let a = 1 ;;\n(* größer *)\nlet b = 2 ;;\n";
-    for ((form, bytes), (_, wanted)) in forms(text).into_iter().zip(forms(wanted)) {
+    for (form, bytes) in forms(text) {
+        let wanted = wanted.replace('\n', if form.contains("Windows") { "\r\n" } else { "\n" });
         fs::write(path, &bytes).unwrap();
         let unformatted = run(&["fmt", "--check", path]);
         assert_eq!((unformatted.status, unformatted.out), (Some(1), format!("{path}\n")), "{form}");
         assert_eq!(run(&["fmt", path]).status, Some(0));
-        assert_eq!(fs::read(path).unwrap(), wanted, "{form}");
+        assert_eq!(fs::read_to_string(path).unwrap(), wanted, "{form}");
         let formatted = run(&["fmt", "--check", path]);
         assert_eq!((formatted.status, formatted.out), (Some(0), String::new()), "{form}");
     }
@@ -252,15 +265,9 @@ fn formatting_keeps_line_ends_and_encoding() {
 #[test]
 fn scripts_are_read_in_every_form() {
     for (form, bytes) in forms("20 + 3\n\"größer\"\n") {
-        // Commands that answer each line need line feeds.
-        if form != "for old Macs" && form != "in UTF-16 without a mark" {
-            let Ended { status, out, err } = evc_reading(&bytes, &["repl"]);
-            assert_eq!(
-                (status, out.as_str()),
-                (Some(0), "23 : Int\n\"größer\" : String\n"),
-                "{form}: {err}"
-            );
-        }
+        let Ended { status, out, err } = evc_reading(&bytes, &["repl"]);
+        let answers = "23 : Int\n\"größer\" : String\n";
+        assert_eq!((status, out.as_str()), (Some(0), answers), "{form}: {err}");
     }
     let old = evc_reading(b"20 + 3\n\"gr\xf6\xdfer\"\n", &["repl"]);
     let wanted = "error: line 2 of standard input is not UTF-8; save the script as UTF-8\n";

@@ -76,7 +76,7 @@ fn a_picture_keeps_values_as_text() {
     said(&["register", "--chart", path.to_str().expect("a path is text")], &history);
     let picture = evc_tests::read(&path);
     assert!(
-        picture.contains("write \"&lt;b&gt;&amp;\"") && picture.contains("class=\"wrong\""),
+        picture.contains("write &quot;&lt;b&gt;&amp;&quot;") && picture.contains("class=\"wrong\""),
         "{picture}"
     );
 }

@@ -74,7 +74,8 @@ fn a_counterexample_is_replayed_from_memory() {
 #[test]
 fn settings_take_precedence_over_the_configuration() {
     let question = Question::Reach("added".to_owned());
-    let mut settings = verify::Settings { question, ..verify::Settings::default() };
+    let mut settings = verify::Settings::default();
+    settings.question = question;
     assert_eq!(verify(&counter(), &settings, &Plain).unwrap().answer(), Answer::Yes);
     settings.search.limits.depth = Some(0);
     assert_eq!(verify(&counter(), &settings, &Plain).unwrap().answer(), Answer::Unknown);
@@ -131,7 +132,8 @@ fn errors_read_as_the_command_prints_them() {
         format!("{error:?}[status {}]\n", error.exit_status())
     };
     let misspelt = Memory::from_iter([("f.evml", COUNTER.replace("sum + n", "sum + m"))]);
-    let native = verify::Settings { engine: verify::Engine::Native, ..verify::Settings::default() };
+    let mut native = verify::Settings::default();
+    native.engine = verify::Engine::Native;
     let all = [
         failed(Specification::load(misspelt, "f.evml").err()),
         failed(specification().configure("missing.toml").err()),

@@ -94,7 +94,7 @@ fn no_text_makes_it_panic() {
         "",
         "\n",
         "\u{feff}",
-        "\0",
+        "\n\0",
         "ä",
         "main",
         "main x",
@@ -127,9 +127,11 @@ fn no_text_makes_it_panic() {
             assert_eq!(ended.status == Some(1), !ended.err.is_empty(), "{command:?} {text:.40}");
         }
     }
-    let ended = evc_reading(&[b'l', 0xff, 0xfe], &["check", "-"]);
-    assert!(matches!(ended.status, Some(1 | 2)), "{}", ended.err);
-    assert!(ended.err.contains("UTF-8"), "{}", ended.err);
+    for bytes in [&b"l\xff\xfe"[..], b"\0"] {
+        let ended = evc_reading(bytes, &["check", "-"]);
+        assert_eq!(ended.status, Some(2), "{}", ended.err);
+        assert!(ended.err.contains("UTF-8"), "{}", ended.err);
+    }
 }
 
 #[test]

@@ -1,10 +1,10 @@
 //! A program with a Rust type for the type parameter of `notes.evml`, in several versions.
 
 use std::path::Path;
-use std::sync::{Arc, mpsc};
+use std::sync::mpsc;
 use std::thread::{self, JoinHandle};
 
-use evc_net::{Cluster, Config, Options, Predecessor, Silent, Stopper};
+use evc_net::{Cluster, Config, Predecessor, Stopper};
 use evc_runtime::{Datum, Fixed, Loc};
 
 #[allow(dead_code, reason = "the tests read no messages")]
@@ -80,13 +80,14 @@ pub fn start<T: Datum>(folder: &Path, node: &str) -> Result<Running, String> {
 pub fn start_from<T: Datum, Old: Datum>(folder: &Path, node: &str) -> Result<Running, String> {
     let config = Config::read(&folder.join("notes.toml")).expect("the test has written it");
     let at = Loc::new(node);
-    let options = Options { data: Some(folder.join("data")), ..Options::watched(Arc::new(Silent)) };
+    let data = folder.join("data");
     let (sender, started) = mpsc::channel();
     let run = async move {
         let (schema, process) = install::<T>(&config, at).expect("the configuration fits");
         let own = Predecessor::new("notes", config.clone(), install::<T>).own();
         let before = own.and(Some(Predecessor::new("old", config.clone(), install::<Old>)));
-        let bound = Cluster::bind_from(&config, schema, vec![(at, process)], options, before).await;
+        let builder = Cluster::builder(&config, schema).node(at, process).data(data);
+        let bound = builder.predecessor(before).bind().await;
         let stopper = bound.as_ref().map(Cluster::stopper).map_err(ToString::to_string);
         sender.send(stopper).expect("the test waits");
         if let Ok(cluster) = bound {

@@ -129,13 +129,14 @@ impl Version {
 
     /// The path of its text.
     pub fn path(self) -> PathBuf {
-        static WRITER: Mutex<()> = Mutex::new(());
-        let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
         let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("upgrades/{self:?}"));
+        fs::create_dir_all(&folder).expect("the folder for temporary files can be written");
+        // Tests in other threads and processes ask for the same file.
+        let lock = fs::File::create(folder.with_extension("lock")).expect("it can be written");
+        lock.lock().expect("the system has locks");
         let path = folder.join("bank.evml");
         let text = self.text();
         if fs::read_to_string(&path).ok() != Some(text.clone()) {
-            fs::create_dir_all(&folder).expect("the folder for temporary files can be written");
             fs::write(&path, text).expect("the folder can be written");
         }
         path

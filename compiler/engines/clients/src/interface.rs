@@ -17,16 +17,6 @@ pub(crate) struct Style {
     pub has_options: bool,
 }
 
-impl Style {
-    /// The rules of the first releases, which are the same for all languages.
-    pub const RELEASED: Self = Self {
-        reserved: "Any Client Connect Error Exception False GatewayError Input List None NoReturn \
-            Number Object Output Promise Received Reply Socket True TypeAlias TypeError Unit Waiter \
-            Tuple2 Tuple3 Tuple4 Tuple5 Tuple6 Tuple7 Tuple8 Tuple9",
-        has_options: false,
-    };
-}
-
 /// The form of a value in JSON.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) enum Shape {
@@ -115,7 +105,6 @@ pub struct Messages<'a> {
 
 /// The input and output messages of a client, with the named types that they use.
 pub(crate) struct Interface {
-    pub(crate) style: Style,
     pub(crate) name: String,
     pub(crate) inputs: Vec<Variant>,
     pub(crate) outputs: Vec<Variant>,
@@ -148,32 +137,7 @@ impl Interface {
         let aliases =
             records.iter().filter_map(|record| namer.alias_for_record(record, records)).collect();
         let definitions = namer.definitions;
-        Self { style, name: name.to_owned(), inputs, outputs, definitions, aliases }
-    }
-
-    /// Adds as aliases the names that the same types have in `other`, which uses another style,
-    /// where those names are free. `has_message_types` says whether the language has a type for
-    /// each message.
-    pub(crate) fn with_aliases(mut self, other: &Self, has_message_types: bool) -> Self {
-        let names = |interface: &Self| -> Vec<String> {
-            let mut all: Vec<String> =
-                interface.definitions.iter().map(|it| it.name.clone()).collect();
-            if has_message_types {
-                let messages = interface.inputs.iter().chain(&interface.outputs);
-                all.extend(messages.map(|it| it.name.clone()));
-            }
-            all
-        };
-        let own = names(&self);
-        let targets: BTreeMap<String, &String> = names(other).into_iter().zip(&own).collect();
-        let of_records = other.aliases.iter().map(|it| (&it.name, &it.target));
-        for (name, same) in targets.keys().map(|name| (name, name)).chain(of_records) {
-            if !own.contains(name) && self.aliases.iter().all(|alias| alias.name != *name) {
-                let target = targets.get(same).expect("an alias names a definition");
-                self.aliases.push(Alias { name: name.clone(), target: (*target).clone() });
-            }
-        }
-        self
+        Self { name: name.to_owned(), inputs, outputs, definitions, aliases }
     }
 
     /// Returns the sentence that marks a file as generated, in the wording that Go's tools expect.

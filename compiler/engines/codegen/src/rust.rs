@@ -23,7 +23,6 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 
 use evc_base::{Diagnostic, SourceMap, Span};
-use evc_ir::in_place::Reach;
 use evc_ir::storage::Storage;
 use evc_ir::{System, Ty, validated};
 use proc_macro2::{Ident, TokenStream};
@@ -31,7 +30,6 @@ use quote::quote;
 
 use docs::{emit_declaration_doc, emit_doc_lines, sanitise_comment_text};
 use facts::Facts;
-use items::displaced::Displaced;
 use names::Names;
 use updates::copies::Copies;
 use updates::saves::Saves;
@@ -43,24 +41,9 @@ struct Context<'a> {
     facts: Facts,
     names: Names,
     saves: Saves,
-    /// How states are stored, or `None` if the runtime does not support data directories.
-    storage: Option<Storage>,
-    /// Whether the runtime supports upgrades, in which another version takes over a stored state.
-    has_upgrades: bool,
-    /// Whether the runtime's schemas can declare which messages clients may send.
-    has_inputs: bool,
-    /// Whether the runtime's schemas can describe the values of type parameters.
-    has_codecs: bool,
-    /// Whether the runtime has the shorthand methods for options and sets, and lets a signed value
-    /// dereference to its content.
-    has_shorthands: bool,
-    /// Whether the runtime can cut lists, change bags in place, and compare the values of type
-    /// parameters anywhere inside a key.
-    has_revision_3: bool,
+    storage: Storage,
     /// Whether the optional passes have removed the code that lints would report.
     is_simplified: bool,
-    /// The declared types that were given their own names back after a name clash.
-    reinstated: Vec<Displaced>,
     used: Used,
 }
 
@@ -70,7 +53,6 @@ struct Used {
     site: Cell<bool>,
     aliases: RefCell<BTreeSet<Ident>>,
     constants: RefCell<BTreeSet<usize>>,
-    cryptographic_types: RefCell<BTreeSet<&'static str>>,
     copies: Copies,
 }
 
@@ -135,80 +117,8 @@ impl<'a> Rust<'a> {
         } else {
             usual.system.clone()
         };
-        let reach = usual.in_place_reach();
-        let system = &validated::updating_in_place(&validated::normalised(system, reach), reach);
-        let mut context = Context::new(system, usual.sources, Some(usual));
-        context.restore_declared_names(usual.reinstated.clone());
-        let Context { facts, names, saves, storage, reinstated, used, .. } = context;
-        let storage = usual.storage.as_ref().and(storage);
-        write(&Context { system, facts, names, saves, storage, reinstated, used, ..*usual })
-    }
-
-    /// Gives each declared type its own name, even if the type of a message body would claim that
-    /// name first. A numbered name such as `Move2` stays if the `existing` module declares it,
-    /// because programs may use it.
-    #[must_use]
-    pub fn with_declared_names(mut self, existing: &str) -> Self {
-        let mut displaced = self.usual.displaced_types();
-        displaced.retain(|Displaced { numbered, .. }| {
-            let words = Vec::from_iter(existing.split([' ', '<', '\n']));
-            let declares =
-                |pair: &[&str]| matches!(pair, ["struct" | "enum", name] if numbered == name);
-            !words.windows(2).any(declares)
-        });
-        self.usual.restore_declared_names(displaced);
-        self
-    }
-
-    /// Returns a warning for each declared type that had to get a numbered name, such as `Move2`.
-    pub fn name_warnings(&self) -> Vec<String> {
-        let warning = |Displaced { declared, own, numbered }| {
-            format!(
-                "the type `{declared}` is `{numbered}` in Rust, because `{own}` is a record or a \
-                 state without a declaration; declare that type with another name to free `{own}`"
-            )
-        };
-        self.usual.displaced_types().into_iter().map(warning).collect()
-    }
-
-    /// Leaves out the methods that store states, which the oldest runtime does not support.
-    #[must_use]
-    pub fn without_storage(self) -> Self {
-        Self { usual: Context { storage: None, ..self.usual }, ..self }
-    }
-
-    /// Leaves out the description of states for upgrades, which older runtimes do not support. The
-    /// specification must have no `carry`.
-    #[must_use]
-    pub fn without_upgrades(self) -> Self {
-        Self { usual: Context { has_upgrades: false, ..self.usual }, ..self }
-    }
-
-    /// Leaves out the list of messages that clients may send, which the schemas of older runtimes
-    /// cannot express.
-    #[must_use]
-    pub fn without_inputs(self) -> Self {
-        Self { usual: Context { has_inputs: false, ..self.usual }, ..self }
-    }
-
-    /// Leaves out the shorthands for options, sets and signed values, which need revision 2 of the
-    /// runtime.
-    #[must_use]
-    pub fn without_shorthands(self) -> Self {
-        Self { usual: Context { has_shorthands: false, ..self.usual }, ..self }
-    }
-
-    /// Leaves out the functions for sublists, for bags, and for keys with type parameters, which
-    /// need revision 3 of the runtime.
-    #[must_use]
-    pub fn without_revision_3(self) -> Self {
-        Self { usual: Context { has_revision_3: false, ..self.usual }, ..self }
-    }
-
-    /// Leaves out the codecs of type parameters, which the schemas of older runtimes do not have.
-    #[must_use]
-    pub fn without_codecs(self) -> Self {
-        Self { usual: Context { has_codecs: false, ..self.usual }, ..self }
+        let system = &validated::updating_in_place(&validated::normalised(system));
+        write(&Context::new(system, usual.sources, Some(usual)))
     }
 
     /// Makes the module allow the lints about unused code. Use this for a system that was lowered
@@ -241,28 +151,9 @@ impl<'a> Rust<'a> {
         })
     }
 
-    /// Returns the names of the signature and digest types that the module uses. The oldest
-    /// runtimes lack these types.
-    pub fn cryptographic_types(&self) -> BTreeSet<&'static str> {
-        self.with_context(|context| {
-            context.emit_module();
-            context.used.cryptographic_types.take()
-        })
-    }
-
     /// The module's items as tokens, for macros.
     pub fn tokens(&self) -> TokenStream {
         self.items().parse().expect("the text is Rust")
-    }
-
-    /// Returns the `evc_net::program!` declaration for code that has the generated module under the
-    /// name `spec`.
-    pub fn declaration(&self) -> String {
-        items::node::program_declaration(
-            self.usual.system,
-            self.usual.has_computed_headers(),
-            self.usual.type_params().next().is_some(),
-        )
     }
 }
 
@@ -281,30 +172,13 @@ impl<'a> Context<'a> {
             facts,
             names,
             saves: Saves::of_system(system),
-            storage: Some(storage),
-            has_upgrades: true,
-            has_inputs: true,
-            has_codecs: true,
-            has_shorthands: true,
-            has_revision_3: true,
+            storage,
             is_simplified: true,
-            reinstated: Vec::new(),
             used: Used::default(),
         };
         let machines = context.reachable_machines().into_iter();
         context.names.merged = machines.map(|it| (it.id, it.name_merged_methods())).collect();
         context
-    }
-
-    /// Returns which kinds of places and edits the runtime can update in place.
-    fn in_place_reach(&self) -> Reach {
-        if !self.has_shorthands {
-            Reach::DataTypes
-        } else if self.has_revision_3 {
-            Reach::All
-        } else {
-            Reach::Entries
-        }
     }
 
     /// Returns the source file of the module: header comment, lint attribute and items.
@@ -377,11 +251,10 @@ impl<'a> Context<'a> {
             self.emit_event_struct().unwrap_or_default(),
             self.emit_functions(),
             self.emit_payload_getters(),
-            self.emit_old_entries_type(),
         ];
         let given = [self.emit_params_struct(), self.emit_data_types(), self.emit_record_structs()];
         let messages = [self.emit_msg_enum(), self.emit_schema()];
-        let aliases = [self.emit_type_aliases(), self.emit_numbered_aliases()];
+        let aliases = self.emit_type_aliases();
         let constants = self.emit_constants();
         let file = self.system.file.as_str();
         let site = self.used.site.get().then(|| {
@@ -393,12 +266,11 @@ impl<'a> Context<'a> {
                 }
             }
         });
-        // A glob import works with every version of the runtime, and the specification's types can
-        // shadow its names.
+        // The specification's types can shadow the names of a glob import.
         print::parse_items(quote! {
             use evc_runtime::*;
 
-            #site #constants #(#given)* #(#aliases)* #(#messages)* #(#sections)*
+            #site #constants #(#given)* #aliases #(#messages)* #(#sections)*
         })
     }
 
@@ -444,14 +316,6 @@ impl<'a> Context<'a> {
         }
         self.used.site.set(true);
         quote!(site(#line, #column))
-    }
-
-    /// Generates the name of the runtime's type `Signed` or `Digest`, and records that the module
-    /// uses it.
-    fn emit_cryptographic_type(&self, name: &'static str) -> TokenStream {
-        self.used.cryptographic_types.borrow_mut().insert(name);
-        let name = quote::format_ident!("{name}");
-        quote!(#name)
     }
 
     /// Returns the name of the file that contains `span`, without directories.

@@ -131,8 +131,7 @@ impl Content {
 
 /// Returns the raw JSON text of the field `name` in `object`.
 fn raw_json_field<'t>(object: &'t str, name: &str) -> Option<&'t str> {
-    let members = json::members(object).ok()?;
-    members.into_iter().find(|(other, _)| other == name).map(|(_, text)| text)
+    json::members(object).ok()?.remove(name)
 }
 
 /// Counts the steps of an `Advice` that a run has taken, and lists those that it has skipped.

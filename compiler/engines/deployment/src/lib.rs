@@ -5,7 +5,8 @@
 //! The crate also records what the trace of a run leaves out: a [`history`] stores incidents and
 //! states. [`Remembered`] names the variables of a state, with the help of [`roles`]. [`contrast`]
 //! shortens the values in all reports, and [`columns`] measures their width. [`advice`] is a trace
-//! that a run of a changed specification follows as far as it can.
+//! that a run of a changed specification follows as far as it can. [`shorten_run`] removes the
+//! needless steps of a counterexample.
 
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
@@ -35,12 +36,14 @@ mod nodes;
 pub mod reached;
 mod remembered;
 pub mod roles;
+mod shortening;
 mod spellings;
 
 pub use environment::{Client, Environment, Interval, Quota, Request, posted_from_message};
 pub use filter::MessageFilter;
 use history::Incident;
 pub use remembered::{Remembered, Setting, State};
+pub use shortening::shorten_run;
 
 /// Why a specification cannot run with a configuration. The user can correct all of these.
 #[derive(Debug, thiserror::Error)]

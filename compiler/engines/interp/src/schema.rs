@@ -4,6 +4,7 @@ use evc_ir::{Direction, System, Ty};
 use evc_runtime::dynamic::Message;
 use evc_runtime::rust_type::TypeNames;
 use evc_runtime::schema::{bodies, fingerprint, mentions_signed, typed};
+use evc_runtime::typed_wire::TypedWire;
 use evc_runtime::upgrade::{Codec, Table};
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Header, Schema, SchemaError, Value};
@@ -217,7 +218,9 @@ impl Schema for Messages {
     fn encode(&self, msg: &Message, out: &mut Vec<u8>) {
         if let (Some(index), Some(declared)) = (msg.index, self.declaration_of(msg)) {
             wire::put_variant(index, out);
-            self.types.encode(&msg.body, &declared.ty, out);
+            self.types
+                .encode(&msg.body, &declared.ty, out)
+                .expect("a message has a body of its type");
         }
     }
 

@@ -1,6 +1,7 @@
 //! Stores and restores the states of interpreted processes, in the form that
 //! [`evc_ir::storage`] describes.
 
+use evc_runtime::typed_wire::TypedWire;
 use evc_runtime::wire::{self, Reader, WireError};
 
 use crate::execution::compiled::Compiled;
@@ -11,7 +12,7 @@ use crate::stored::Stored;
 /// Appends the encoded variables and spawned machines of `instance` to `out`.
 pub(crate) fn save(stored: &Stored, instance: &Instance, out: &mut Vec<u8>) {
     for (value, ty) in instance.vars.iter().zip(stored.variable_types(instance.kind)) {
-        stored.types.encode(value, ty, out);
+        stored.types.encode(value, ty, out).expect("a variable has a value of its type");
     }
     let groups = instance.groups.iter().zip(stored.groups_in_use(instance.kind));
     for (group, _) in groups.filter(|(_, has_machines)| **has_machines) {

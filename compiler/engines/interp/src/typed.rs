@@ -1,15 +1,15 @@
 //! Checks and encodes values according to types. The encoding depends only on the type.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::iter::repeat_n;
 use std::sync::Arc;
 
 use evc_ir::{System, Ty, TypeKind};
 use evc_runtime::payload::Payload;
 use evc_runtime::record::Fields;
+use evc_runtime::typed_wire::{Form, TypedWire};
 use evc_runtime::upgrade::Codec;
 use evc_runtime::wire::{self, Reader, WireError};
-use evc_runtime::{Bytes, Datum, Digest, Map, Signed, Tok, Value};
+use evc_runtime::{Bytes, Datum, Digest, Signed, Tok, Value};
 use smol_str::SmolStr;
 
 /// The declared types of a system. All but the data types are opaque.
@@ -285,13 +285,33 @@ impl Types {
             _ => false,
         }
     }
+}
 
-    /// Appends the encoding of a value, which equals that of `Datum::encode` for the corresponding
-    /// Rust type.
-    ///
-    /// # Panics
-    /// If the value does not have the type: schemas contain only checked values.
-    pub fn encode(&self, value: &Value, ty: &Ty, out: &mut Vec<u8>) {
+impl TypedWire for Types {
+    type Ty = Ty;
+    type Name = SmolStr;
+
+    #[inline]
+    fn form<'t>(&'t self, ty: &'t Ty) -> Form<'t, SmolStr, Ty> {
+        match ty {
+            Ty::Tuple(types) | Ty::Record(_, types) => Form::Product(types),
+            Ty::List(ty) => Form::List(ty),
+            Ty::Bag(ty) => Form::Bag(ty),
+            Ty::Signed(ty) => Form::Signed(ty),
+            Ty::Map(key, value) => Form::Map(key, value),
+            Ty::Sum(left, right) => Form::Sum(left, right),
+            Ty::Named(name) if let Some(constructors) = self.data.get(name) => {
+                Form::Data(constructors)
+            }
+            _ => Form::Atom,
+        }
+    }
+
+    fn product(&self, ty: &Ty, parts: Vec<Value>) -> Value {
+        Value::product(self.record_fields(ty).as_ref(), parts)
+    }
+
+    fn encode_atom(&self, value: &Value, ty: &Ty, out: &mut Vec<u8>) -> Option<()> {
         match (value, ty) {
             (Value::Unit, Ty::Unit) => {}
             (Value::Bool(value), Ty::Bool) => wire::put_bool(*value, out),
@@ -299,63 +319,19 @@ impl Types {
             (Value::Str(text), Ty::Str) | (Value::Real(text), Ty::Real) => wire::put_str(text, out),
             (Value::Tok(token), Ty::Tok) => wire::put_str(token.as_str(), out),
             (Value::Loc(loc), Ty::Loc) => wire::put_loc(*loc, out),
-            (Value::Tuple(parts), Ty::Tuple(types)) => {
-                parts.iter().zip(types.iter()).for_each(|(part, ty)| self.encode(part, ty, out));
-            }
-            (Value::Record(record), Ty::Record(_, types)) => {
-                let values = record.values().iter();
-                values.zip(types.iter()).for_each(|(value, ty)| self.encode(value, ty, out));
-            }
-            (Value::List(elements), Ty::List(ty)) | (Value::Bag(elements), Ty::Bag(ty)) => {
-                wire::put_len(elements.len(), out);
-                for element in elements.iter() {
-                    self.encode(element, ty, out);
-                }
-            }
-            (Value::Map(entries), Ty::Map(key, value)) => {
-                wire::put_len(entries.len(), out);
-                for (k, v) in entries {
-                    self.encode(k, key, out);
-                    self.encode(v, value, out);
-                }
-            }
             (Value::Digest(digest), Ty::Digest) => digest.encode(out),
-            (Value::Signed(signed), Ty::Signed(ty)) => {
-                signed.write(out, |content, out| self.encode(content, ty, out));
-            }
-            (Value::Inl(inner), Ty::Sum(ty, _)) => {
-                wire::put_variant(0, out);
-                self.encode(inner, ty, out);
-            }
-            (Value::Inr(inner), Ty::Sum(_, ty)) => {
-                wire::put_variant(1, out);
-                self.encode(inner, ty, out);
-            }
-            (Value::Data(tag, inner), Ty::Named(name)) if self.data.contains_key(name) => {
-                let constructors = self.data.get(name).into_iter().flatten();
-                let found = constructors.enumerate().find(|(_, (name, _))| name == tag.as_str());
-                if let Some((index, (_, ty))) = found {
-                    wire::put_variant(index as u32, out);
-                    self.encode(inner, ty, out);
-                }
-            }
             (value, Ty::Named(name)) if let Some(codec) = self.payload_codec(name) => {
-                codec.encode(value, out).expect("a value in a message is of its type");
+                codec.encode(value, out)?;
             }
             // The encoding of these values includes their structure.
             (value, Ty::Named(_) | Ty::Msg) => value.encode(out),
-            (value, ty) => panic!("a value in a message is of its type: {value} is not {ty}"),
+            _ => return None,
         }
+        Some(())
     }
 
-    /// Decodes a value of a type.
-    ///
-    /// # Errors
-    /// If the bytes are not an encoding of such a value.
-    pub fn decode(&self, ty: &Ty, input: &mut Reader<'_>) -> Result<Value, WireError> {
+    fn decode_atom(&self, ty: &Ty, input: &mut Reader<'_>) -> Result<Value, WireError> {
         Ok(match ty {
-            // Functions have no encoding: lowering rejects messages that contain them.
-            Ty::Function(..) => return Err(WireError::UnknownVariant(0)),
             Ty::Unit => Value::Unit,
             Ty::Bool => Value::Bool(input.take_bool()?),
             Ty::Int => Value::Int(input.take_i64()?),
@@ -363,37 +339,7 @@ impl Types {
             Ty::Real => Value::Real(input.take_str()?.into()),
             Ty::Tok => Value::Tok(Tok::new(input.take_str()?)),
             Ty::Loc => Value::Loc(input.take_loc()?),
-            Ty::Tuple(types) | Ty::Record(_, types) => {
-                let parts: Result<Vec<_>, _> =
-                    types.iter().map(|ty| self.decode(ty, input)).collect();
-                Value::product(self.record_fields(ty).as_ref(), parts?)
-            }
-            Ty::List(ty) => Value::List(self.decode_elements(ty, input)?),
-            Ty::Bag(ty) => Value::Bag(self.decode_elements(ty, input)?),
-            Ty::Map(key, value) => {
-                let mut entries = Map::EMPTY;
-                for _ in 0..input.take_len()? {
-                    let key = self.decode(key, input)?;
-                    entries.insert(key, self.decode(value, input)?);
-                }
-                Value::Map(entries)
-            }
             Ty::Digest => Value::Digest(Digest::decode(input)?),
-            Ty::Signed(ty) => Value::Signed(Signed::read(input, |input| self.decode(ty, input))?),
-            Ty::Sum(left, right) => match input.take_variant()? {
-                0 => Value::Inl(Arc::new(self.decode(left, input)?)),
-                1 => Value::Inr(Arc::new(self.decode(right, input)?)),
-                other => return Err(WireError::UnknownVariant(other)),
-            },
-            Ty::Named(name) if self.data.contains_key(name) => {
-                let variant = input.take_variant()?;
-                let found = self.data.get(name).and_then(|all| all.get(variant as usize));
-                let (name, ty) = found.ok_or(WireError::UnknownVariant(variant))?;
-                // Only data types can be recursive, so only they count as a level of nesting, as in
-                // generated Rust.
-                let inner = input.nested(|input| self.decode(ty, input))?;
-                Value::Data(Tok::new(name), inner.into())
-            }
             Ty::Named(name) if self.in_rust.contains(name) => match input.remaining() {
                 0 => return Err(WireError::Truncated),
                 _ => remaining_bytes(input)?,
@@ -408,21 +354,8 @@ impl Types {
                 })),
                 _ => return Err(WireError::UnknownVariant(0)),
             },
+            // Functions have no encoding: lowering rejects messages that contain them.
+            _ => return Err(WireError::UnknownVariant(0)),
         })
-    }
-
-    /// Decodes a length, and then that many elements of type `ty`.
-    fn decode_elements(&self, ty: &Ty, input: &mut Reader<'_>) -> Result<Arc<[Value]>, WireError> {
-        let length = input.take_len()?;
-        if length > input.remaining() {
-            // Either the elements have no bytes, or the length is wrong.
-            return (0..length).map(|_| self.decode(ty, input)).collect();
-        }
-        // They are decoded in place, because a copy would double the memory of a long message.
-        let mut elements: Arc<[Value]> = repeat_n(Value::Unit, length).collect();
-        for element in Arc::get_mut(&mut elements).expect("they are not shared yet") {
-            *element = self.decode(ty, input)?;
-        }
-        Ok(elements)
     }
 }

@@ -92,22 +92,6 @@ pub(crate) enum Presence {
 }
 
 impl Reference {
-    /// Returns the arguments of each [instance](Self::state_instances) that `node` runs of the
-    /// state defined at `place`. An argument that is a function or a class is `None`. Duplicates
-    /// are removed, except for lists with such an argument.
-    ///
-    /// # Errors
-    /// If computing the locations of classes fails.
-    pub fn state_arguments(&self, node: Loc, place: Span) -> Result<Vec<Arguments>, Fault> {
-        let mut found = Vec::new();
-        for StateInstance { arguments, .. } in self.state_instances(node, place)? {
-            if arguments.contains(&None) || !found.contains(&arguments) {
-                found.push(arguments);
-            }
-        }
-        Ok(found)
-    }
-
     /// Returns the instances of the state defined at `place` that `node` runs from its first event
     /// on. Duplicates are removed, except for instances with a function or a class as an argument.
     ///

@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
 
-use crate::loader::{Disk, LoadError, Loader, Memory, decode_file, normalise_path};
+use crate::loader::{Disk, LoadError, Loader, Memory, normalise_path, read_text};
 
 /// A read-only file system: the [`Disk`], or files in [`Memory`].
 pub trait Files: Loader + Send + Sync {
@@ -42,13 +42,12 @@ pub trait Files: Loader + Send + Sync {
     /// If the path cannot be followed.
     fn canonical(&self, path: &Path) -> io::Result<PathBuf>;
 
-    /// Reads the whole file at `path` as text, with no limit on its size, in any encoding that
-    /// editors save.
+    /// Reads the whole file at `path` as text, with no limit on its size.
     ///
     /// # Errors
     /// If the file cannot be read, or contains no text.
     fn text(&self, path: &Path) -> Result<String, LoadError> {
-        decode_file(&path.to_string_lossy(), self.bytes(path)).map(|saved| saved.text)
+        read_text(&path.to_string_lossy(), self.reader(path), u64::MAX)
     }
 }
 

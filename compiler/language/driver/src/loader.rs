@@ -1,10 +1,11 @@
 //! Loads source files from the disk or from memory.
 
 use std::collections::BTreeMap;
-use std::io::Read;
+use std::fs::File;
+use std::io::{self, Read};
 use std::path::{Component, Path, PathBuf};
 
-use evc_runtime::encoding::{NotText, Saved, decode};
+use evc_config::encoding::{decoded, into_text};
 
 /// A source of files, such as the disk, from which specifications are loaded by path.
 pub trait Loader {
@@ -19,21 +20,13 @@ pub trait Loader {
 /// Why a source file cannot be loaded.
 #[derive(Debug, thiserror::Error)]
 pub enum LoadError {
-    /// An I/O error.
+    /// An I/O error, or bytes that are no text.
     #[error("cannot read `{path}`: {source}")]
     Io {
         /// The path as it was given.
         path: String,
         /// The operating system's error.
-        source: std::io::Error,
-    },
-    /// The file's contents are not valid text.
-    #[error("cannot read `{path}`: {source}")]
-    NotText {
-        /// The path as it was given.
-        path: String,
-        /// The position of the first invalid byte.
-        source: NotText,
+        source: io::Error,
     },
     /// The file is larger than a source file may be.
     #[error("`{path}` is too large: a source file may have at most {MIB_MAX} MiB")]
@@ -47,8 +40,8 @@ impl LoadError {
     /// Whether no file exists at the path, so that the caller may try another one.
     pub fn is_not_found(&self) -> bool {
         match self {
-            Self::Io { source, .. } => source.kind() == std::io::ErrorKind::NotFound,
-            Self::NotText { .. } | Self::TooLarge { .. } => false,
+            Self::Io { source, .. } => source.kind() == io::ErrorKind::NotFound,
+            Self::TooLarge { .. } => false,
         }
     }
 }
@@ -62,50 +55,36 @@ const MIB_MAX: u64 = 16;
 /// # Errors
 /// As [`Loader::load`].
 pub fn read(path: &Path) -> Result<String, LoadError> {
-    decode_file(&path.to_string_lossy(), std::fs::read(path)).map(|saved| saved.text)
+    read_text(&path.to_string_lossy(), File::open(path), u64::MAX)
 }
 
-/// Decodes `bytes`, the result of reading the file `path`, as text, and converts failures to a
-/// `LoadError`.
-pub(crate) fn decode_file(path: &str, bytes: std::io::Result<Vec<u8>>) -> Result<Saved, LoadError> {
-    let bytes = bytes.map_err(|source| LoadError::Io { path: path.to_owned(), source })?;
-    decode(bytes).map_err(|source| LoadError::NotText { path: path.to_owned(), source })
-}
-
-/// Reads and decodes a source file from `input`. Stops at the first byte beyond the size limit,
+/// Reads the text of the file `path` from `input`. Stops at the first byte beyond `bytes_max`,
 /// because a pipe may never end.
-fn read_source(path: &str, input: std::io::Result<impl Read>) -> Result<Saved, LoadError> {
-    let bytes_max = MIB_MAX << 20;
+pub(crate) fn read_text(
+    path: &str,
+    input: io::Result<impl Read>,
+    bytes_max: u64,
+) -> Result<String, LoadError> {
+    let failed = |source| LoadError::Io { path: path.to_owned(), source };
     let mut bytes = Vec::new();
-    let read = input.and_then(|input| input.take(bytes_max + 1).read_to_end(&mut bytes));
-    if bytes.len() as u64 > bytes_max {
+    let mut input = decoded(input.map_err(failed)?).take(bytes_max.saturating_add(1));
+    if input.read_to_end(&mut bytes).map_err(failed)? as u64 > bytes_max {
         return Err(LoadError::TooLarge { path: path.to_owned() });
     }
-    decode_file(path, read.map(|_| bytes))
+    into_text(bytes).map_err(failed)
 }
 
 /// The file system; the path `-` is standard input.
 #[derive(Clone, Copy, Debug)]
 pub struct Disk;
 
-impl Disk {
-    /// Loads the source file at `path`, or standard input for `-`, and returns its text with its
-    /// encoding.
-    ///
-    /// # Errors
-    /// As [`Loader::load`].
-    pub fn open(self, path: &str) -> Result<Saved, LoadError> {
-        if path == "-" {
-            read_source(path, Ok(std::io::stdin()))
-        } else {
-            read_source(path, std::fs::File::open(path))
-        }
-    }
-}
-
 impl Loader for Disk {
     fn load(&self, path: &str) -> Result<String, LoadError> {
-        self.open(path).map(|saved| saved.text)
+        if path == "-" {
+            read_text(path, Ok(io::stdin()), MIB_MAX << 20)
+        } else {
+            read_text(path, File::open(path), MIB_MAX << 20)
+        }
     }
 }
 
@@ -146,7 +125,7 @@ impl Loader for Memory {
     fn load(&self, path: &str) -> Result<String, LoadError> {
         self.get(Path::new(path)).map(str::to_owned).ok_or_else(|| LoadError::Io {
             path: path.to_owned(),
-            source: std::io::ErrorKind::NotFound.into(),
+            source: io::ErrorKind::NotFound.into(),
         })
     }
 }

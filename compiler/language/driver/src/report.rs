@@ -71,7 +71,6 @@ impl miette::Diagnostic for LoadError {
     fn help(&self) -> Option<Box<dyn Display + '_>> {
         let help = match self {
             Self::Io { .. } if self.is_not_found() => "a path is relative to the current folder",
-            Self::NotText { .. } => "save the file as UTF-8",
             Self::TooLarge { .. } => "check the path, or split the text into several files",
             Self::Io { .. } => return None,
         };

@@ -168,10 +168,9 @@ pub(crate) fn load_call(
     site.load_specification(loader, arguments)
 }
 
-/// Loads the Rust `file` as rustc does: without a byte order mark, and with `\r\n` replaced by `\n`
-/// even inside strings.
+/// Loads the Rust `file` as rustc does: with `\r\n` replaced by `\n`, even inside strings.
 fn load_rust_file(loader: &dyn Loader, file: &str) -> Result<String, LoadError> {
-    Ok(loader.load(file)?.trim_start_matches('\u{feff}').replace("\r\n", "\n"))
+    Ok(loader.load(file)?.replace("\r\n", "\n"))
 }
 
 /// The macro invocation that an address selects.

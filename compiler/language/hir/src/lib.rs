@@ -139,6 +139,39 @@ impl Hir {
         Some((library?, args))
     }
 
+    /// Returns whether `predicate` holds for a part of `ty`, or of the definition of a declared
+    /// type in it.
+    pub fn any_type_within(&self, ty: TyId, predicate: &dyn Fn(View<'_>) -> bool) -> bool {
+        self.any_type_outside(ty, &BTreeSet::new(), predicate)
+    }
+
+    /// Does the same, but does not enter the recursive types in `open` again.
+    fn any_type_outside(
+        &self,
+        ty: TyId,
+        open: &BTreeSet<TypeDefId>,
+        predicate: &dyn Fn(View<'_>) -> bool,
+    ) -> bool {
+        let holds_inside = |id: TypeDefId| {
+            let holds = |ty| self.any_type_outside(ty, &(open | &BTreeSet::from([id])), predicate);
+            match &self[id].kind {
+                TypeDefKind::Data(constructors) => constructors.iter().any(|it| holds(it.ty)),
+                TypeDefKind::Abstract(inner) => holds(*inner),
+                TypeDefKind::Set { implementation } | TypeDefKind::Map { implementation } => {
+                    holds(implementation.ty)
+                }
+                TypeDefKind::Constant { .. }
+                | TypeDefKind::Parameter { .. }
+                | TypeDefKind::Unread => false,
+            }
+        };
+        self.types.any_part(ty, &|view| match view {
+            _ if predicate(view) => true,
+            View::Con(Con::Named(id, _), _) => !open.contains(id) && holds_inside(*id),
+            _ => false,
+        })
+    }
+
     /// Returns the fields that `r.f` can select when `r` has type `ty`. The type may be a record or
     /// a signed record.
     pub fn selectable_fields(&self, ty: TyId) -> Option<Record<'_>> {

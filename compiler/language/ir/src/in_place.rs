@@ -50,7 +50,6 @@ use crate::summaries::Summaries;
 use crate::system::{Action, StmtKind, System, Trigger, VarId};
 use crate::ty::Ty;
 use crate::visit;
-pub use body::Reach;
 use body::{Body, Program, assignment_stmt};
 pub use sublists::prepare_sublists;
 
@@ -83,22 +82,20 @@ fn is_worth_updating_in_place(system: &System, ty: &Ty) -> bool {
 
 /// Rewrites `system` into the normal form that [`with_in_place_updates`] needs, without changing
 /// its meaning.
-pub fn normalise(system: &mut System, reach: Reach) {
+pub fn normalise(system: &mut System) {
     let variables = &in_place_variables(system);
     normal::normalise_definitions(system, variables);
     lookups::normalise_lookups(system, variables);
-    if reach == Reach::All {
-        inspected::normalise_inspected_lists(system);
-        // The new definitions of sublists move to their reads.
-        normal::substitute_trivial_definitions(system, variables);
-    }
+    inspected::normalise_inspected_lists(system);
+    // The new definitions of sublists move to their reads.
+    normal::substitute_trivial_definitions(system, variables);
 }
 
 /// Returns a version of the [normalised](normalise) `system` that behaves the same but updates its
 /// state in place.
-pub fn with_in_place_updates(system: &System, reach: Reach) -> System {
+pub fn with_in_place_updates(system: &System) -> System {
     let summaries = Summaries::of_functions(&system.functions);
-    let mut program = Program::new(system, &summaries, reach);
+    let mut program = Program::new(system, &summaries);
     let mut result = system.clone();
     let root = result.machines.get_mut(system.root.index()).expect("a system has its root");
     let variables = in_place_variables(system);

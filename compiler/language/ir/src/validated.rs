@@ -10,11 +10,11 @@ use crate::{in_place, verify, visit};
 
 /// Returns `system` in the normal form for updates in place, and panics if the validator rejects
 /// the result. The interpreter can still run the normal form.
-pub fn normalised(mut system: System, reach: in_place::Reach) -> System {
-    in_place::prepare_sublists(&mut system, reach);
+pub fn normalised(mut system: System) -> System {
+    in_place::prepare_sublists(&mut system);
     identify_loops(&mut system);
     let original = system.clone();
-    in_place::normalise(&mut system, reach);
+    in_place::normalise(&mut system);
     let checked = verify::check_normal_form(&original, &system);
     verify::panic_on_violations(checked, &system, "the normalisation of definitions");
     system
@@ -22,8 +22,8 @@ pub fn normalised(mut system: System, reach: in_place::Reach) -> System {
 
 /// Returns a version of a [`normalised`] system that updates its state in place, and panics if the
 /// validator rejects the result.
-pub fn updating_in_place(normalised: &System, reach: in_place::Reach) -> System {
-    let system = in_place::with_in_place_updates(normalised, reach);
+pub fn updating_in_place(normalised: &System) -> System {
+    let system = in_place::with_in_place_updates(normalised);
     let checked = verify::check_in_place_updates(normalised, &system);
     verify::panic_on_violations(checked, &system, "the change to updates in place");
     system

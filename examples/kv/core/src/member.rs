@@ -28,7 +28,7 @@ use tracing::debug;
 use self::clock::Clock;
 use self::log::ScriptLog;
 use self::machine::{Machine, Script, Watch};
-use self::time::{REPORTS_VERSION, Report};
+use self::time::Report;
 use crate::order::{Failure, Replies};
 use crate::resp::Version;
 
@@ -80,50 +80,29 @@ impl<L: ScriptLog> Member<L> {
     ) -> Result<Option<Replies>, Failure> {
         let is_resp3 = version == Version::Three;
         let quota = self.quota_bytes;
-        let mut script = Script { quota, is_resp3, watches, requests, ..Script::default() };
+        let script = Script { quota, is_resp3, watches, requests, ..Script::default() };
         if script.only_reads() {
             return Ok(self.log.read(move |machine| machine.read(&script)).await?);
         }
         // The table has no clock report yet, so the script that sets a TTL first needs a time base.
         if self.clock.count().is_none() && script.has_lifetime() {
-            if self.needs_timestamps().await? {
-                script.time = timestamps::for_lifetime(&self.clock);
-            } else {
-                self.propose_clock_report().await.map_err(|error| match error {
-                    // Only the report was sent, so the client's script is known to have no effect.
-                    CallError::Unknown => CallError::NotSent,
-                    error => error,
-                })?;
-            }
+            self.propose_clock_report().await.map_err(|error| match error {
+                // Only the report was sent, so the client's script is known to have no effect.
+                CallError::Unknown => CallError::NotSent,
+                error => error,
+            })?;
         }
         Ok(self.log.propose(script).await?)
     }
 
-    /// Returns whether the table's time must still be advanced by timestamps: an earlier version
-    /// has written to the table, and some member may still run that version.
-    async fn needs_timestamps(&self) -> Result<bool, CallError> {
-        Ok(self.clock.count().is_none()
-            && self.log.read(Machine::has_timestamps).await?
-            && self.log.status().command_version < REPORTS_VERSION)
-    }
-
-    /// Proposes a report with this member's clock count. A table's first report only starts the
-    /// members' clocks.
+    /// Proposes a report with this member's clock count, which advances the table's time and
+    /// removes expired keys. A table's first report only starts the members' clocks.
     async fn propose_clock_report(&self) -> Result<(), CallError> {
         let status = self.log.status();
         let voters = status.members.into_iter().filter(|member| member.votes);
         let voters = voters.map(|member| member.name).collect();
         let report = Report { member: status.name, count: self.clock.count().unwrap_or(0), voters };
         self.log.propose(Script { report: Some(report), ..Script::default() }).await.map(drop)
-    }
-
-    /// Proposes a script that advances the table's time and removes expired keys.
-    async fn advance_time(&self) -> Result<(), CallError> {
-        if !self.needs_timestamps().await? {
-            return self.propose_clock_report().await;
-        }
-        let script = Script { time: self.clock.timestamp(), ..Script::default() };
-        self.log.propose(script).await.map(drop)
     }
 
     /// Advances the table's time periodically while any key has a TTL. Never returns.
@@ -133,7 +112,7 @@ impl<L: ScriptLog> Member<L> {
         loop {
             ticks.tick().await;
             if self.clock.has_expiries()
-                && let Err(error) = self.advance_time().await
+                && let Err(error) = self.propose_clock_report().await
             {
                 debug!("lifetimes wait for the next report: {error}");
             }

@@ -7,8 +7,7 @@
 //! cargo test -p kv --test servers upgrade:: -- --ignored --nocapture
 //! ```
 //!
-//! If a program is built already, `KV_FIRST`, `KV_SECOND` and `KV_RELEASED` name those of the three
-//! releases, and `KV_OLD` that of the oldest stored clusters.
+//! If the program of the last release is built already, `KV_RELEASED` names it.
 
 mod killed;
 mod programs;
@@ -27,14 +26,13 @@ use crate::certificates::certify;
 use crate::durable::Cluster;
 use crate::machines::until;
 use crate::restarts::load::ask;
-use crate::store::{KEYS, Reader, Work, Worker, connect, judge};
+use crate::store::{KEYS, Reader, Work, Worker, judge};
 use programs::{Programs, program_of};
-use stored::{ANERIS, PBFT, RAFT, Stored, WRITER};
+use stored::{ANERIS, PBFT, RAFT, Stored};
 
-/// The commits of versions 0.1.0, 0.1.1 and 0.1.2.
-const FIRST_RELEASE: &str = "e2fec022";
-const SECOND_RELEASE: &str = "a762c6d4";
-const LAST_RELEASE: &str = "c90a03d7";
+/// The commit of version 0.1.3, and that of version 0.1.2, which has written its first data.
+const LAST_RELEASE: &str = "a1041537";
+const STORED_RELEASE: &str = "c90a03d7";
 
 /// The number of clients. So many calls can be under way when a server is killed.
 const CLIENTS: usize = 3;
@@ -125,8 +123,8 @@ fn servers_go_on_with_the_data_of_an_earlier_version() {
 }
 
 /// Gives each server today's program while clients work, and judges their history. `replace` does
-/// that for one server, whose log then has to have `expected`.
-fn upgrade_under_load(cluster: &mut Stored, expected: &str, replace: impl Fn(&mut Stored, usize)) {
+/// that for one server.
+fn upgrade_under_load(cluster: &mut Stored, replace: impl Fn(&mut Stored, usize)) {
     let work = Arc::new(Work::new(cluster.ports.clone(), 0));
     let workers: Vec<_> = (0..CLIENTS).map(|number| Worker::new(number, &work)).collect();
     let clients = spawn(move || {
@@ -137,19 +135,11 @@ fn upgrade_under_load(cluster: &mut Stored, expected: &str, replace: impl Fn(&mu
     work_goes_on(&work);
     for number in 0..cluster.ports.len() {
         replace(cluster, number);
-        if cluster.has_two_kinds_of_replies() && number + 1 < cluster.ports.len() {
-            // A server answers if another one has its version, which makes f + 1 replies.
-            let (new, old) = cluster.ports.split_at(number + 1);
-            for port in [new, old].into_iter().filter(|ports| ports.len() > 1).flatten() {
-                write_and_await_answer(*port);
-            }
-        } else {
-            work_goes_on(&work);
-            // This server takes part again: it knows what the others have done without it.
-            ask::<Option<String>>(cluster.ports[number], cmd("GET").arg("greeting"));
-        }
+        work_goes_on(&work);
+        // This server takes part again: it knows what the others have done without it.
+        ask::<Option<String>>(cluster.ports[number], cmd("GET").arg("greeting"));
         let log = cluster.log(number);
-        assert!(log.contains(expected), "{log}");
+        assert!(log.contains(" events"), "{log}");
     }
     work.ended.store(true, Ordering::Relaxed);
     let mut history = clients.join().unwrap();
@@ -157,35 +147,6 @@ fn upgrade_under_load(cluster: &mut Stored, expected: &str, replace: impl Fn(&mu
     judge(history.entries());
     println!("{}", Figures::of(history.entries()));
     has_the_stored_data(cluster, 21);
-}
-
-/// Writes a key, and waits for the answer unless the server hangs. A PBFT replica that has left its
-/// view alone advances only at checkpoints. If a server needs that replica's reply, each command
-/// takes many seconds, and a client that gives up and asks again only makes the queue longer.
-fn write_and_await_answer(port: u16) {
-    /// A server that is silent for so long will never answer.
-    const HANG: Duration = Duration::from_secs(900);
-
-    until(&format!("the server at port {port} answers"), || {
-        let Ok(mut connection) = connect(port) else { return false };
-        connection.set_read_timeout(Some(HANG)).unwrap();
-        let answer = cmd("SET").arg(&["greeting", "hello"]).query::<()>(&mut connection);
-        let hangs = answer.as_ref().is_err_and(|error| error.is_timeout());
-        assert!(!hangs, "the server at port {port} has not answered within {HANG:?}");
-        answer.is_ok()
-    });
-}
-
-#[test]
-#[ignore = "long"]
-fn stored_clusters_are_upgraded_under_load() {
-    let old = program_of(WRITER, "KV_OLD");
-    for layout in [ANERIS, PBFT] {
-        let mut cluster = Stored::start("mixed", layout, &old);
-        upgrade_under_load(&mut cluster, "takes over from", |cluster, number| {
-            cluster.replace(number, Path::new(PROGRAM));
-        });
-    }
 }
 
 /// Stops the servers with even numbers, and kills the others.
@@ -197,16 +158,11 @@ fn stop_or_kill(cluster: &mut Stored, number: usize) {
     }
 }
 
-/// Also checks that old and new members of Raft have the same lifetimes, and after the last server
-/// that these outlast the change to reports.
+/// Also checks that old and new members of Raft have the same lifetimes.
 fn stop_or_kill_with_lifetimes(cluster: &mut Stored, number: usize) {
     stop_or_kill(cluster, number);
     if number == 0 {
         ask::<()>(cluster.ports[0], cmd("SET").arg(&["first ticket", "1", "EX", "100000"]));
-    }
-    if number + 1 == cluster.ports.len() {
-        let info = || ask::<String>(cluster.ports[number], &cmd("INFO"));
-        until("the members have the new version", || info().contains("command_version:1"));
     }
     for writer in &cluster.ports {
         ask::<()>(*writer, cmd("SET").arg(&["ticket", "1", "EX", "100000"]));
@@ -221,29 +177,12 @@ fn stop_or_kill_with_lifetimes(cluster: &mut Stored, number: usize) {
     }
 }
 
-/// Upgrades a cluster of each protocol from the program of a commit.
-fn upgrade_release(commit: &str, variable: &str, expected: &str) {
-    let old = program_of(commit, variable);
-    let start = |layout| Stored::start_from(commit, &format!("released {commit}"), layout, &old);
-    upgrade_under_load(&mut start(RAFT), expected, stop_or_kill_with_lifetimes);
-    upgrade_under_load(&mut start(ANERIS), expected, stop_or_kill);
-    upgrade_under_load(&mut start(PBFT), expected, stop_or_kill);
-}
-
-#[test]
-#[ignore = "long"]
-fn clusters_of_the_first_release_are_upgraded_under_load() {
-    upgrade_release(FIRST_RELEASE, "KV_FIRST", "takes over from");
-}
-
-#[test]
-#[ignore = "long"]
-fn clusters_of_the_second_release_are_upgraded_under_load() {
-    upgrade_release(SECOND_RELEASE, "KV_SECOND", " events");
-}
-
 #[test]
 #[ignore = "long"]
 fn clusters_of_the_last_release_are_upgraded_under_load() {
-    upgrade_release(LAST_RELEASE, "KV_RELEASED", " events");
+    let old = program_of(LAST_RELEASE, "KV_RELEASED");
+    let start = |layout| Stored::start_from(STORED_RELEASE, "last release", layout, &old);
+    upgrade_under_load(&mut start(RAFT), stop_or_kill_with_lifetimes);
+    upgrade_under_load(&mut start(ANERIS), stop_or_kill);
+    upgrade_under_load(&mut start(PBFT), stop_or_kill);
 }

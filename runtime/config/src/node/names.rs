@@ -1,7 +1,7 @@
 //! The names of locations in file names and certificates.
 
-use crate::hexadecimal;
 use evc_runtime::Loc;
+use evc_runtime::digest::hexadecimal;
 use sha2::{Digest, Sha256};
 
 /// The file name of the certificate authority, which no location may use.

@@ -224,7 +224,7 @@ fn a_file_is_read_however_it_was_saved() {
     assert_eq!(Config::parse(&file, &format!("\u{feff}{WHOLE}")).unwrap(), wanted, "included");
     let marked = format!("\u{feff}{WHOLE}");
     let utf16 = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
-    for bytes in [marked.into_bytes(), utf16, WHOLE.replace('\n', "\r").into_bytes()] {
+    for bytes in [marked.into_bytes(), utf16, WHOLE.replace('\n', "\r\n").into_bytes()] {
         std::fs::write(&path, bytes).unwrap();
         assert_eq!(Config::read(&path).unwrap(), wanted);
     }

@@ -1,17 +1,22 @@
-//! The JSON parser.
+//! Reads JSON with `serde_json`.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
-/// A parsed JSON text. It may be nested as deeply as values are.
-///
-/// The order of the fields of an object does not affect equality.
+use serde_core::de::{self, DeserializeSeed, MapAccess, SeqAccess, Visitor};
+use serde_json::value::RawValue;
+
+use crate::stack::Floor;
+
+/// A parsed JSON text. Unlike the tree of `serde_json`, it keeps the order of fields and their
+/// repetitions, which a gateway refuses. The order does not affect equality.
 #[derive(Debug)]
 pub enum Json {
     /// `null`
     Null,
     /// `true` or `false`
     Bool(bool),
-    /// A number, as it is written.
+    /// A number. It has a fraction or an exponent unless it was written as an integer of 64 bits.
     Number(String),
     /// A string.
     Str(String),
@@ -22,35 +27,46 @@ pub enum Json {
 }
 
 /// Why a text is not JSON.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum JsonError {
-    /// The input ends too early.
-    End,
-    /// An invalid character.
-    Unexpected(char),
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct JsonError(String);
+
+impl From<serde_json::Error> for JsonError {
+    fn from(error: serde_json::Error) -> Self {
+        if error.is_eof() {
+            return Self("it ends too early".to_owned());
+        }
+        // The text is one line of a file, whose number the caller knows.
+        Self(error.to_string().replace(" at line 1 column ", " at column "))
+    }
 }
 
 impl fmt::Display for JsonError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::End => f.write_str("it ends too early"),
-            Self::Unexpected(c) => write!(f, "unexpected {c:?}"),
-        }
+        f.write_str(&self.0)
     }
 }
 
 impl std::error::Error for JsonError {}
 
 impl Json {
-    /// Reads a text that is one JSON value.
+    /// Reads a text that is one JSON value. Deep values need an [ample](crate::stack::ample) stack.
     ///
     /// # Errors
-    /// If the text is not one JSON value.
+    /// If the text is not one JSON value, or is nested too deeply for the stack.
     pub fn parse(text: &str) -> Result<Self, JsonError> {
-        let mut reader = Reader { rest: text };
-        let value = reader.parse_value()?;
-        reader.expect_end()?;
-        Ok(value)
+        Self::parse_shallow(text, usize::MAX)
+    }
+
+    /// Reads a text that is one JSON value with at most `levels` arrays and objects in each other.
+    ///
+    /// # Errors
+    /// If it is not.
+    pub fn parse_shallow(text: &str, levels: usize) -> Result<Self, JsonError> {
+        let mut input = serde_json::Deserializer::from_str(text);
+        input.disable_recursion_limit();
+        let json = Room { levels, floor: Floor::of_current_stack() }.deserialize(&mut input)?;
+        input.end()?;
+        Ok(json)
     }
 
     /// Returns the value of the first field called `name`, if this is an object with such a field.
@@ -70,26 +86,13 @@ impl Json {
     }
 }
 
-/// Splits the JSON object in `text` into its fields. Returns each name with the unparsed text of
-/// its value.
+/// Splits the JSON object in `text` into its fields. Returns the unparsed text of each value.
 ///
 /// # Errors
 /// If `text` is not a JSON object.
-pub fn members(text: &str) -> Result<Vec<(String, &str)>, JsonError> {
-    let mut reader = Reader { rest: text };
-    reader.expect('{')?;
-    let mut found = Vec::new();
-    let mut next = reader.parse_field_name('{')?;
-    while let Some(name) = next {
-        reader.peek_non_space();
-        let start = reader.rest;
-        drop(reader.parse_value()?);
-        let length = start.len() - reader.rest.len();
-        found.push((name, start.get(..length).unwrap_or_default()));
-        next = reader.parse_field_name(',')?;
-    }
-    reader.expect_end()?;
-    Ok(found)
+pub fn members(text: &str) -> Result<BTreeMap<String, &str>, JsonError> {
+    let members: BTreeMap<String, &RawValue> = serde_json::from_str(text)?;
+    Ok(members.into_iter().map(|(name, value)| (name, value.get())).collect())
 }
 
 /// Splits the JSON array in `text` into the unparsed texts of its elements.
@@ -97,22 +100,8 @@ pub fn members(text: &str) -> Result<Vec<(String, &str)>, JsonError> {
 /// # Errors
 /// If `text` is not a JSON array.
 pub fn elements(text: &str) -> Result<Vec<&str>, JsonError> {
-    let mut reader = Reader { rest: text };
-    reader.expect('[')?;
-    let mut found = Vec::new();
-    while reader.peek_non_space() != Some(']') {
-        if !found.is_empty() {
-            reader.expect(',')?;
-            reader.peek_non_space();
-        }
-        let start = reader.rest;
-        drop(reader.parse_value()?);
-        let length = start.len() - reader.rest.len();
-        found.push(start.get(..length).unwrap_or_default());
-    }
-    reader.expect(']')?;
-    reader.expect_end()?;
-    Ok(found)
+    let elements: Vec<&RawValue> = serde_json::from_str(text)?;
+    Ok(elements.into_iter().map(RawValue::get).collect())
 }
 
 /// Returns whether `one` and `other` are identical strings, or parse to equal JSON values.
@@ -123,290 +112,96 @@ pub fn same(one: &str, other: &str) -> bool {
 
 impl PartialEq for Json {
     fn eq(&self, other: &Self) -> bool {
-        // A work list holds the pairs that must be equal, because values may be nested too deeply
-        // for recursion.
-        let mut left = vec![(self, other)];
-        while let Some(pair) = left.pop() {
-            let is_equal = match pair {
-                (Self::Null, Self::Null) => true,
-                (Self::Bool(this), Self::Bool(that)) => this == that,
-                (Self::Number(this), Self::Number(that)) | (Self::Str(this), Self::Str(that)) => {
-                    this == that
-                }
-                (Self::Array(these), Self::Array(those)) => {
-                    left.extend(these.iter().zip(those));
-                    these.len() == those.len()
-                }
-                (Self::Object(these), Self::Object(those)) => {
-                    let same =
-                        these.iter().map_while(|(name, this)| Some((this, pair.1.get(name)?)));
-                    let before = left.len();
-                    left.extend(same);
-                    these.len() == those.len() && left.len() - before == these.len()
-                }
-                _ => false,
-            };
-            if !is_equal {
-                return false;
+        match (self, other) {
+            (Self::Null, Self::Null) => true,
+            (Self::Bool(this), Self::Bool(that)) => this == that,
+            (Self::Number(this), Self::Number(that)) | (Self::Str(this), Self::Str(that)) => {
+                this == that
             }
+            (Self::Array(these), Self::Array(those)) => these == those,
+            (Self::Object(these), Self::Object(those)) => {
+                these.len() == those.len()
+                    && these.iter().all(|(name, this)| other.get(name) == Some(this))
+            }
+            _ => false,
         }
-        true
     }
 }
 
 impl Eq for Json {}
 
-/// Drops nested values iteratively, so that no stack overflows.
-impl Drop for Json {
-    fn drop(&mut self) {
-        let mut left = Vec::new();
-        self.move_children_to(&mut left);
-        while let Some(mut inner) = left.pop() {
-            inner.move_children_to(&mut left);
+/// How much deeper a value may be nested. It builds the tree from what `serde_json` reads.
+#[derive(Clone, Copy)]
+struct Room {
+    levels: usize,
+    floor: Floor,
+}
+
+impl Room {
+    /// Returns the room inside an array or an object.
+    fn inside<E: de::Error>(self) -> Result<Self, E> {
+        match self.levels.checked_sub(1) {
+            Some(levels) if !self.floor.is_reached() => Ok(Self { levels, ..self }),
+            _ => Err(E::custom("it is nested too deeply")),
         }
     }
 }
 
-impl Json {
-    /// Moves the children of this array or object to the work list `left`.
-    fn move_children_to(&mut self, left: &mut Vec<Self>) {
-        match self {
-            Self::Array(elements) => left.append(elements),
-            Self::Object(members) => left.extend(members.drain(..).map(|(_, value)| value)),
-            Self::Null | Self::Bool(_) | Self::Number(_) | Self::Str(_) => {}
-        }
+impl<'t> DeserializeSeed<'t> for Room {
+    type Value = Json;
+
+    fn deserialize<D: de::Deserializer<'t>>(self, input: D) -> Result<Json, D::Error> {
+        input.deserialize_any(self)
     }
 }
 
-/// An unfinished array or object.
-enum Open {
-    Array(Vec<Json>),
-    /// The fields parsed so far, and the name of the next field.
-    Object(Vec<(String, Json)>, String),
-}
+impl<'t> Visitor<'t> for Room {
+    type Value = Json;
 
-/// A JSON parser that holds the remaining input.
-struct Reader<'t> {
-    rest: &'t str,
-}
-
-impl Reader<'_> {
-    /// The next character, without consuming it.
-    fn peek(&self) -> Option<char> {
-        self.rest.chars().next()
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a JSON value")
     }
 
-    fn next(&mut self) -> Option<char> {
-        let mut chars = self.rest.chars();
-        let next = chars.next();
-        self.rest = chars.as_str();
-        next
+    fn visit_unit<E>(self) -> Result<Json, E> {
+        Ok(Json::Null)
     }
 
-    fn next_if(&mut self, wanted: impl FnOnce(char) -> bool) -> Option<char> {
-        if self.peek().is_some_and(wanted) { self.next() } else { None }
+    fn visit_bool<E>(self, truth: bool) -> Result<Json, E> {
+        Ok(Json::Bool(truth))
     }
 
-    /// Skips white space, and returns the next character without consuming it.
-    fn peek_non_space(&mut self) -> Option<char> {
-        self.rest = self.rest.trim_start_matches([' ', '\t', '\n', '\r']);
-        self.peek()
+    fn visit_u64<E>(self, number: u64) -> Result<Json, E> {
+        Ok(Json::Number(number.to_string()))
     }
 
-    /// Skips white space, then consumes and returns the next character.
-    fn next_non_space(&mut self) -> Option<char> {
-        self.peek_non_space()?;
-        self.next()
+    fn visit_i64<E>(self, number: i64) -> Result<Json, E> {
+        Ok(Json::Number(number.to_string()))
     }
 
-    /// Skips white space and consumes the character `wanted`, or fails.
-    fn expect(&mut self, wanted: char) -> Result<(), JsonError> {
-        match self.next_non_space() {
-            Some(c) if c == wanted => Ok(()),
-            Some(c) => Err(JsonError::Unexpected(c)),
-            None => Err(JsonError::End),
+    fn visit_f64<E>(self, number: f64) -> Result<Json, E> {
+        // `Display` would write `1.0` as the integer `1`.
+        Ok(Json::Number(format!("{number:?}")))
+    }
+
+    fn visit_str<E>(self, text: &str) -> Result<Json, E> {
+        Ok(Json::Str(text.to_owned()))
+    }
+
+    fn visit_seq<A: SeqAccess<'t>>(self, mut input: A) -> Result<Json, A::Error> {
+        let inside = self.inside()?;
+        let mut elements = Vec::new();
+        while let Some(element) = input.next_element_seed(inside)? {
+            elements.push(element);
         }
+        Ok(Json::Array(elements))
     }
 
-    /// Fails unless the remaining input is only white space.
-    fn expect_end(&mut self) -> Result<(), JsonError> {
-        self.next_non_space().map_or(Ok(()), |c| Err(JsonError::Unexpected(c)))
-    }
-
-    /// Parses one JSON value. It keeps the open arrays and objects on an explicit stack, so that
-    /// deep nesting needs no recursion.
-    fn parse_value(&mut self) -> Result<Json, JsonError> {
-        let mut open = Vec::new();
-        loop {
-            let mut value = match self.peek_non_space().ok_or(JsonError::End)? {
-                '{' => {
-                    self.expect('{')?;
-                    match self.parse_field_name('{')? {
-                        Some(name) => {
-                            open.push(Open::Object(Vec::new(), name));
-                            continue;
-                        }
-                        None => Json::Object(Vec::new()),
-                    }
-                }
-                '[' => {
-                    self.expect('[')?;
-                    if self.peek_non_space() != Some(']') {
-                        open.push(Open::Array(Vec::new()));
-                        continue;
-                    }
-                    self.expect(']')?;
-                    Json::Array(Vec::new())
-                }
-                '"' => self.parse_string().map(Json::Str)?,
-                't' => self.parse_literal("true", Json::Bool(true))?,
-                'f' => self.parse_literal("false", Json::Bool(false))?,
-                'n' => self.parse_literal("null", Json::Null)?,
-                '-' | '0'..='9' => self.parse_number()?,
-                c => return Err(JsonError::Unexpected(c)),
-            };
-            // This value may complete its parent, which may complete its own parent, and so on.
-            loop {
-                value = match open.pop() {
-                    None => return Ok(value),
-                    Some(Open::Array(mut elements)) => {
-                        elements.push(value);
-                        match self.next_non_space().ok_or(JsonError::End)? {
-                            ',' => {
-                                open.push(Open::Array(elements));
-                                break;
-                            }
-                            ']' => Json::Array(elements),
-                            c => return Err(JsonError::Unexpected(c)),
-                        }
-                    }
-                    Some(Open::Object(mut members, name)) => {
-                        members.push((name, value));
-                        match self.parse_field_name(',')? {
-                            Some(name) => {
-                                open.push(Open::Object(members, name));
-                                break;
-                            }
-                            None => Json::Object(members),
-                        }
-                    }
-                };
-            }
+    fn visit_map<A: MapAccess<'t>>(self, mut input: A) -> Result<Json, A::Error> {
+        let inside = self.inside()?;
+        let mut members = Vec::new();
+        while let Some(name) = input.next_key()? {
+            members.push((name, input.next_value_seed(inside)?));
         }
-    }
-
-    /// Parses the name and the colon of an object's next field, or consumes the closing `}` and
-    /// returns `None`. `before` is `{` for the first field, and `,` for later fields, whose comma
-    /// is consumed here.
-    fn parse_field_name(&mut self, before: char) -> Result<Option<String>, JsonError> {
-        if self.peek_non_space() == Some('}') {
-            self.expect('}')?;
-            return Ok(None);
-        }
-        if before == ',' {
-            self.expect(',')?;
-        }
-        match self.peek_non_space().ok_or(JsonError::End)? {
-            '"' => {}
-            c => return Err(JsonError::Unexpected(c)),
-        }
-        let name = self.parse_string()?;
-        self.expect(':')?;
-        Ok(Some(name))
-    }
-
-    /// Consumes the characters of `word`, such as `true`, and returns `value`.
-    fn parse_literal(&mut self, word: &str, value: Json) -> Result<Json, JsonError> {
-        for wanted in word.chars() {
-            match self.next() {
-                Some(c) if c == wanted => {}
-                Some(c) => return Err(JsonError::Unexpected(c)),
-                None => return Err(JsonError::End),
-            }
-        }
-        Ok(value)
-    }
-
-    fn parse_number(&mut self) -> Result<Json, JsonError> {
-        let mut text = String::new();
-        text.extend(self.next_if(|c| c == '-'));
-        if let Some(zero) = self.next_if(|c| c == '0') {
-            text.push(zero);
-        } else {
-            self.parse_digits(&mut text)?;
-        }
-        if let Some(point) = self.next_if(|c| c == '.') {
-            text.push(point);
-            self.parse_digits(&mut text)?;
-        }
-        if let Some(exponent) = self.next_if(|c| matches!(c, 'e' | 'E')) {
-            text.push(exponent);
-            text.extend(self.next_if(|c| matches!(c, '+' | '-')));
-            self.parse_digits(&mut text)?;
-        }
-        Ok(Json::Number(text))
-    }
-
-    /// Consumes one or more digits, and appends them to `text`.
-    fn parse_digits(&mut self, text: &mut String) -> Result<(), JsonError> {
-        match self.next() {
-            Some(c) if c.is_ascii_digit() => text.push(c),
-            Some(c) => return Err(JsonError::Unexpected(c)),
-            None => return Err(JsonError::End),
-        }
-        while let Some(digit) = self.next_if(|c| c.is_ascii_digit()) {
-            text.push(digit);
-        }
-        Ok(())
-    }
-
-    fn parse_string(&mut self) -> Result<String, JsonError> {
-        self.expect('"')?;
-        let mut text = String::new();
-        loop {
-            match self.next().ok_or(JsonError::End)? {
-                '"' => return Ok(text),
-                '\\' => text.push(self.parse_escape()?),
-                c @ '\0'..='\u{1f}' => return Err(JsonError::Unexpected(c)),
-                c => text.push(c),
-            }
-        }
-    }
-
-    /// Parses the escape sequence after a backslash, and returns the character that it denotes.
-    fn parse_escape(&mut self) -> Result<char, JsonError> {
-        Ok(match self.next().ok_or(JsonError::End)? {
-            c @ ('"' | '\\' | '/') => c,
-            'b' => '\u{8}',
-            'f' => '\u{c}',
-            'n' => '\n',
-            'r' => '\r',
-            't' => '\t',
-            'u' => {
-                let first = self.parse_code_unit()?;
-                let code = if (0xd800..0xdc00).contains(&first) {
-                    // A high surrogate must be followed by a second escape with the low surrogate.
-                    self.parse_literal("\\u", Json::Null)?;
-                    let second = self.parse_code_unit()?;
-                    let low = second.checked_sub(0xdc00).filter(|low| *low < 0x400);
-                    let low = low.ok_or(JsonError::Unexpected('u'))?;
-                    0x1_0000 + ((first - 0xd800) << 10) + low
-                } else {
-                    first
-                };
-                char::from_u32(code).ok_or(JsonError::Unexpected('u'))?
-            }
-            c => return Err(JsonError::Unexpected(c)),
-        })
-    }
-
-    /// Parses the four hexadecimal digits of a `\u` escape into a UTF-16 code unit.
-    fn parse_code_unit(&mut self) -> Result<u32, JsonError> {
-        let mut unit = 0;
-        for _ in 0..4 {
-            let c = self.next().ok_or(JsonError::End)?;
-            unit = unit * 16 + c.to_digit(16).ok_or(JsonError::Unexpected(c))?;
-        }
-        Ok(unit)
+        Ok(Json::Object(members))
     }
 }

@@ -2,7 +2,6 @@ use expect_test::expect;
 
 use super::*;
 use crate::fault::{FaultKind, Site};
-use crate::json::JsonError;
 
 /// A trace with each kind of step in it.
 fn all_kinds() -> Trace {
@@ -138,7 +137,10 @@ fn lacks_in_head(line: &str, what: &'static str) {
 fn what_is_no_step_is_refused() {
     let event = "{\"step\":0,\"time\":0,\"event\":0,\"message\":0}\n";
     assert_eq!(refused(event), TraceError::Cut);
-    assert_eq!(refused(&format!("{event}\n{{\"time\"")), TraceError::Json(4, JsonError::End));
+    assert_eq!(
+        refused(&format!("{event}\n{{\"time\"")).to_string(),
+        "line 4 is not JSON: it ends too early"
+    );
     assert_eq!(refused(&format!("{{\"summary\":{{}}}}\n{event}")), TraceError::Behind(3));
     let lacks = |line: &str, what| assert_eq!(refused(line), TraceError::Step(2, what));
     lacks("{\"step\":0,\"event\":0,\"message\":0}", "the `time`");

@@ -4,6 +4,7 @@
 use super::growth::{Appendable, Growth, Versions};
 use crate::schema::declaration::Declaration;
 use crate::ty::{Codec, Ty, Types};
+use crate::typed_wire::TypedWire;
 use crate::value::Value;
 use crate::wire::{Reader, WireError};
 

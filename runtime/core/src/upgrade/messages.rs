@@ -7,8 +7,8 @@ use super::growth::Appendable;
 use crate::datum::Datum;
 use crate::header::{Header, Tok};
 use crate::rust_type::TypeNames;
+use crate::schema::Schema;
 use crate::schema::declaration::Declaration;
-use crate::schema::{Schema, mentions_signed};
 use crate::ty::Codec;
 use crate::wire::{self, Reader, WireError};
 
@@ -73,11 +73,6 @@ impl Table {
     /// Returns the declaration of the message with `header`.
     pub fn find(&self, header: &Header) -> Option<&Declaration> {
         self.messages.iter().find(|message| message.header == *header)
-    }
-
-    /// Whether messages may contain signed values.
-    pub fn has_signed_values(&self) -> bool {
-        self.messages.iter().any(|message| mentions_signed(&message.body))
     }
 
     /// Returns, for each message, its wire number in `other`, if `other` has that message with the

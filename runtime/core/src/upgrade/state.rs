@@ -6,6 +6,7 @@
 
 use super::layout::{Kind, Layout};
 use crate::loc::Loc;
+use crate::typed_wire::TypedWire;
 use crate::value::Value;
 use crate::wire::{Reader, WireError};
 

@@ -23,6 +23,7 @@ use crate::sum::Sum;
 mod equality;
 mod iter;
 mod node;
+mod old_entries;
 mod roster;
 #[cfg(test)]
 mod tests;
@@ -33,6 +34,8 @@ mod window;
 pub use super::equality::Key;
 pub use iter::{IntoIter, Iter, Keys, Values};
 use node::unshared;
+#[doc(hidden)]
+pub use old_entries::OldEntries;
 use roster::Roster;
 use tree::Tree;
 use window::Window;

@@ -112,10 +112,7 @@ pub enum ChangeError {
     #[error(transparent)]
     Call(#[from] CallError),
     /// The new server has an older program than the member that should add it.
-    #[error(
-        "`{name}` needs a program with evc-log 0.1.1 or later and commands of version {required}; \
-         upgrade it"
-    )]
+    #[error("`{name}` needs a program with commands of version {required}; upgrade it")]
     Outdated {
         /// The name of the new server.
         name: String,

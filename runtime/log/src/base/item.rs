@@ -1,6 +1,5 @@
 //! The items of a batch. A plain [command](crate::storage::command) is stored as an item without a
-//! prefix. Other items begin with the byte `c1`, which MessagePack never uses, so version 0.1.0
-//! stops when it meets them.
+//! prefix. Other items begin with the byte `c1`, which MessagePack never uses.
 //!
 //! ```text
 //! offset  bytes  a command with a request identifier

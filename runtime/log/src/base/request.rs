@@ -2,8 +2,7 @@
 //!
 //! An index means nothing in another cluster, such as a cluster restored from a backup. So a random
 //! key identifies its cluster. It has three parts: 24 bits of [`MARK`], 24 bits of the cluster ID,
-//! and 80 random bits. Version 0.1.1 generates fully random keys, and treats a marked key like any
-//! other.
+//! and 80 random bits. The keys that version 0.1.1 has stored are fully random.
 
 use std::fmt::{self, Display};
 use std::str::FromStr;

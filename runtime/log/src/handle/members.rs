@@ -2,7 +2,6 @@
 //! shows the result.
 
 use std::io;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use evc_net::{Directory, DirectoryError};
@@ -76,15 +75,8 @@ impl Handle {
             // The cluster may be about to agree on this member's version, so it is not enough to
             // require the agreed version.
             let required = self.server.command_version;
-            if required > 0 || self.server.jobs.progress.has_ledger.load(Ordering::Relaxed) {
-                let is_outdated = match client.request_command_version().await {
-                    // Version 0.1.0 closes the connection at this request.
-                    Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => true,
-                    version => version.map_err(unreachable)? < required,
-                };
-                if is_outdated {
-                    return Err(ChangeError::Outdated { name: name.to_owned(), required });
-                }
+            if client.request_command_version().await.map_err(unreachable)? < required {
+                return Err(ChangeError::Outdated { name: name.to_owned(), required });
             }
             let name = client.assign_cluster(cluster).await.map_err(unreachable)?;
             let loc = Directory::check(&name, address)?;

@@ -15,12 +15,12 @@
 //! last valid one.
 //!
 //! In format 2, the [ledger](crate::applier::ledger) precedes the state machine's bytes, and the
-//! bits of each key are inverted, so that version 0.1.0 accepts no such chunk in a transfer. A
-//! cluster writes format 1 until it uses request identifiers or command versions.
+//! bits of each key are inverted. A cluster has no ledger, and writes format 1, until it uses
+//! request identifiers or command versions.
 //!
 //! The *trailer* after the last chunk is one more such record. It has the origin and the hash of
-//! the [chain](crate::storage::chain) at the snapshot's position. Backups lack it, and version
-//! 0.1.0 ignores it.
+//! the [chain](crate::storage::chain) at the snapshot's position. Backups lack it, and so do
+//! the snapshots of version 0.1.0.
 
 #[cfg(test)]
 mod tests;

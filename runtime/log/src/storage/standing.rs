@@ -43,14 +43,12 @@ pub(crate) enum Answer {
     /// The peer has this checkpoint, and the member has a different checkpoint at the same
     /// position.
     Differs(Checkpoint),
-    /// The peer cannot compare: its chain has another origin, or it runs version 0.1.0.
+    /// The peer cannot compare, because its chain has another origin.
     Abstains,
     /// The peer's chain begins after the end of the member's, so the member has to catch up first.
     Ahead,
     /// The peer's chain ends before the beginning of the member's.
     Behind,
-    /// The peer has closed the connection, because it runs version 0.1.0 or is stopping.
-    Closed,
     Unreachable,
 }
 

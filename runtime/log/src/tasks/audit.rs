@@ -161,12 +161,6 @@ impl Audit {
                 }
             }
             Ok(None) => Answer::Ahead,
-            Err(error) if error.kind() == ErrorKind::UnexpectedEof => {
-                match self.tally.answers.get(&peer) {
-                    Some(Answer::Closed | Answer::Abstains) => Answer::Abstains,
-                    _ => Answer::Closed,
-                }
-            }
             Err(_) => Answer::Unreachable,
         };
         if let Answer::Differs(theirs) = answer

@@ -58,7 +58,7 @@ impl Negotiation {
                     })));
                 }
                 Ok(_) => {}
-                // A member is down, or runs version 0.1.0.
+                // A member is down.
                 Err(error) => debug!("{}: lacks the version of a member: {error}", status.name),
             }
             sleep(INTERVAL).await;

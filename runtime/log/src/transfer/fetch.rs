@@ -128,11 +128,7 @@ impl Client {
 
     /// Returns whether the peer runs at this address.
     pub async fn is_reachable(&self) -> bool {
-        match self.request_command_version().await {
-            Ok(_) => true,
-            // Version 0.1.0 completes the handshake, and closes the connection at this request.
-            Err(error) => error.kind() == io::ErrorKind::UnexpectedEof,
-        }
+        self.request_command_version().await.is_ok()
     }
 
     /// Queries the checkpoint of the peer's chain at `position`, or at the chain's end if that

@@ -19,7 +19,7 @@ use crate::config::{Config, ConfigError};
 use crate::connection::{Connection, LocalDialer};
 use crate::directory::{Address, Directory};
 use crate::frame::{self, FrameError};
-use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Negotiated, RestartGuard, TAKEN};
+use crate::handshake::{AcceptPolicy, Hello, MessageId, Negotiated, RestartGuard, TAKEN};
 use crate::inbox::{Delivery, Inbox, inbox};
 use crate::inputs::{InputError, InputRule};
 use crate::report::counters::Counters;
@@ -263,19 +263,12 @@ impl<S: Schema> Client<S> {
         self.check_and_sign(msg, is_signed)?;
         let signer = is_signed.then(|| self.signer.get()).transpose()?;
         let encode = |out: &mut Vec<u8>| self.schema.encode(msg, out);
-        let framed = || match signer {
+        let framed = match signer {
             Some(signer) => frame::frame(|out| signer.sign_message(to, out, encode)),
             None => frame::frame(encode),
         };
-        let mut frame = framed().map_err(ClientError::TooLong)?;
+        let mut frame = framed.map_err(ClientError::TooLong)?;
         let (stream, negotiated) = self.connect(options).await?;
-        if negotiated.is_legacy
-            && self.schema.has_signed_values()
-            && let Ok(signer) = self.signer.get()
-        {
-            signer.sign_own_values(negotiated.table.fingerprint, &*self.schema, msg);
-            frame = framed().map_err(ClientError::TooLong)?;
-        }
         let own = &options.versions.table;
         if let Some(translator) = Translator::new(own, &negotiated.table, &own.codecs, to, signer) {
             let mut lost = None;
@@ -302,9 +295,7 @@ impl<S: Schema> Client<S> {
         &self,
         options: ConnectOptions<'_>,
     ) -> Result<(Connection, Negotiated), ClientError> {
-        let keys = Arc::clone(&self.verifier.keys);
-        connect_with_retry(&self.config, self.at, &self.security, keys, &*self.schema, options)
-            .await
+        connect_with_retry(&self.config, self.at, &self.security, &*self.schema, options).await
     }
 
     /// Waits for the next message and returns its sender, header and body, or `None` if none
@@ -320,8 +311,7 @@ impl<S: Schema> Client<S> {
 }
 
 /// Queries the node `to` for its message types, acting as the external location `at`, and tries to
-/// reach it for `time_limit`. A node of an older evc only confirms that it has the message types of
-/// `schema`.
+/// reach it for `time_limit`.
 ///
 /// # Errors
 /// If `to` is not in the configuration, is not reached in time, or refuses the client.
@@ -332,13 +322,11 @@ pub async fn messages_of(
     schema: &impl Schema,
     time_limit: Duration,
 ) -> Result<Arc<Table>, ClientError> {
-    let keys = PublicKeys::from_config(config, schema)?;
     let security = Security::from_config(config, at)?;
     let versions = Arc::new(Versions::for_probe(Table::of(schema)));
     let options =
         ConnectOptions { to, versions: &versions, purpose: Purpose::Messages, time_limit };
-    let (stream, negotiated) =
-        connect_with_retry(config, at, &security, keys, schema, options).await?;
+    let (stream, negotiated) = connect_with_retry(config, at, &security, schema, options).await?;
     send_confirmed(options, stream, &[]).await.map(|()| negotiated.table)
 }
 
@@ -348,7 +336,6 @@ async fn connect_with_retry(
     config: &Config,
     at: Loc,
     security: &Security,
-    keys: Arc<PublicKeys>,
     schema: &impl Schema,
     options: ConnectOptions<'_>,
 ) -> Result<(Connection, Negotiated), ClientError> {
@@ -356,10 +343,9 @@ async fn connect_with_retry(
     let place = config.named(to.name())?;
     let started = Instant::now();
     let fingerprint = schema.fingerprint();
-    let version = handshake::version(schema.has_signed_values());
     let route = Route {
-        hello: Hello { version, fingerprint, from: at, to, first: MessageId::begin() },
-        link_context: LinkContext { versions: Arc::clone(versions), keys, signer: None },
+        hello: Hello { fingerprint, from: at, to, first: MessageId::begin() },
+        link_context: LinkContext { versions: Arc::clone(versions), signer: None },
         address: Address::fixed(&place.address),
         security: security.clone(),
         local_dialer: None,
@@ -422,7 +408,6 @@ pub(crate) async fn create_client_listener<S: Schema>(
             )
         }
     };
-    let version = handshake::version(schema.has_signed_values());
     let fingerprint = schema.fingerprint();
     let verifier = Arc::new(Verifier::new(at, Arc::clone(keys)));
     let (inbox_sender, inbox) = inbox();
@@ -431,16 +416,10 @@ pub(crate) async fn create_client_listener<S: Schema>(
         connection_source,
         guest_links: Arc::default(),
         local: LocalDialer::new().1,
-        policy: AcceptPolicy {
-            version,
-            fingerprint,
-            at,
-            known,
-            restart_guard: RestartGuard::default(),
-        },
+        policy: AcceptPolicy { fingerprint, at, known, restart_guard: RestartGuard::default() },
         directory: Directory::from_config(config),
         bulk: None,
-        versions: Arc::new(Versions::for_client(Table::of(&**schema), None)),
+        versions: Arc::new(Versions::for_client(Table::of(&**schema))),
         security: security.clone(),
         verifier,
         schema: Arc::clone(schema),

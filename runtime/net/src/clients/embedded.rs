@@ -23,7 +23,7 @@ use crate::config::Config;
 use crate::connection::LocalDialer;
 use crate::directory::Directory;
 use crate::frame;
-use crate::handshake::{self, Hello, MessageId};
+use crate::handshake::{Hello, MessageId};
 use crate::inbox::{Delivery, Inbox, LocalSender};
 use crate::inputs::InputRule;
 use crate::report::counters::Counters;
@@ -75,20 +75,12 @@ pub(crate) struct ClientSetup<'a, S, F> {
     pub config: &'a Config,
     pub schema: &'a Arc<S>,
     pub keys: &'a Arc<PublicKeys>,
-    /// The message types of the previous version, whose state the nodes take over.
-    pub old: Option<&'a Table>,
     pub reporter: Reporter,
     pub security: Security,
     pub stopping: Stopping,
     pub directory: &'a Directory,
     /// Maps a node to the hello to send to it, and to its dialer if the node runs in this program.
     pub route: F,
-}
-
-impl<S: Schema, F> ClientSetup<'_, S, F> {
-    fn versions(&self) -> Versions {
-        Versions::for_client(Table::of(&**self.schema), self.old.cloned())
-    }
 }
 
 impl<S: Schema> Sender<S> {
@@ -107,10 +99,9 @@ impl<S: Schema> Sender<S> {
         } else {
             None
         };
-        let versions = Arc::new(client_setup.versions());
+        let versions = Arc::new(Versions::for_client(Table::of(&**client_setup.schema)));
         let table = Arc::clone(&versions.table);
-        let link_context =
-            LinkContext { versions, keys: Arc::clone(client_setup.keys), signer: None };
+        let link_context = LinkContext { versions, signer: None };
         let mut tasks = JoinSet::new();
         let mut links = BTreeMap::new();
         for place in client_setup.config.places.iter().filter(|place| !place.external) {
@@ -225,19 +216,17 @@ impl<S: Schema> EmbeddedClient<S> {
     pub async fn connect(config: &Config, at: Loc, schema: S) -> Result<Self, ClientError> {
         let stopper = Stopper::new();
         let fingerprint = schema.fingerprint();
-        let version = handshake::version(schema.has_signed_values());
         let first = MessageId::begin();
         let counters = Arc::new(Counters::for_client(config.others(at)));
         let client_setup = ClientSetup {
             config,
             keys: &PublicKeys::from_config(config, &schema)?,
             schema: &Arc::new(schema),
-            old: None,
             reporter: Reporter { at, counters, observer: Arc::new(Silent), recorder: None },
             security: client_security(config, at)?,
             stopping: stopper.stop_signal(),
             directory: &Directory::from_config(config),
-            route: |to| (Hello { version, fingerprint, from: at, to, first }, None),
+            route: |to| (Hello { fingerprint, from: at, to, first }, None),
         };
         let (mut client, _, _) = Self::open(client_setup).await?;
         client.sender.stopper = Some(stopper);
@@ -264,7 +253,7 @@ impl<S: Schema> EmbeddedClient<S> {
             stopping,
         )
         .await?;
-        listener.versions = Arc::new(client_setup.versions());
+        listener.versions = Arc::new(Versions::for_client(Table::of(&**client_setup.schema)));
         listener.directory = client_setup.directory.clone();
         let local = listener.inbox.local_sender();
         let sender = Sender::open(&client_setup)?;

@@ -14,7 +14,7 @@ use evc_runtime::{Loc, Map, Signed, Tok, Value, text};
 use crate::inputs::types::{Constructor, Types};
 
 /// The maximum depth of a value, which bounds the recursion.
-const DEPTH_MAX: u32 = 100;
+pub(super) const DEPTH_MAX: u32 = 100;
 
 /// The maximum number of characters of a client's input that an error quotes.
 const QUOTED_MAX: usize = 40;

@@ -1,4 +1,4 @@
-//! The builder of a [`Cluster`]. All other ways to start nodes call it.
+//! The builder of a [`Cluster`].
 
 use std::path::PathBuf;
 use std::pin::Pin;
@@ -144,8 +144,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
     }
 
     /// Sets the previous version for an upgrade. The nodes replay the events in their data folders
-    /// with the version that handled them, and can communicate with peers that run that version on
-    /// an older evc.
+    /// with the version that handled them.
     pub fn predecessor(self, predecessor: impl Into<Option<Predecessor>>) -> Self {
         Self { predecessor: predecessor.into(), ..self }
     }

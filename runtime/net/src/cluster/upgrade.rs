@@ -5,7 +5,6 @@ use evc_runtime::upgrade::Table;
 use evc_runtime::{Loc, Process};
 
 use super::start::Start;
-use crate::config::Config;
 use crate::directory::Directory;
 use crate::journal::{DataError, Predecessor};
 use crate::signing::PublicKeys;
@@ -15,7 +14,6 @@ use crate::versions::{VersionSettings, Versions};
 /// The inputs that determine the versions of a starting node.
 pub(super) struct Node<'n> {
     pub at: Loc,
-    pub config: &'n Config,
     pub directory: &'n Directory,
     /// The node's message types.
     pub table: Table,
@@ -33,13 +31,13 @@ impl Node<'_> {
         start: &mut Start<P>,
         keys: &PublicKeys,
     ) -> Result<Versions, DataError> {
-        let Self { at, config, directory, table, predecessor } = self;
+        let Self { at, directory, table, predecessor } = self;
         let version = start
             .process
             .as_ref()
             .map_or(ANY, |process| lineage::version_digest(&process.storage()));
         let (lineage, notes) = start.lineage.take().unzip();
-        let Lineage { predecessor: remembered, mut former, agreement, signed_for, older_evc } =
+        let Lineage { predecessor: remembered, mut former, agreement, signed_for } =
             lineage.unwrap_or_default();
         // The configuration may have lost a parameter that only the old version has.
         let named = match predecessor.and_then(|named| named.old_digest_and_table(at)).transpose() {
@@ -54,19 +52,10 @@ impl Node<'_> {
 
         let fingerprints = signed_for.into_iter().chain(old.as_ref().map(|old| old.fingerprint));
         fingerprints.for_each(|fingerprint| keys.scopes.accept_fingerprint(fingerprint));
-        // Until its first handshake with each peer, the node assumes that the peer runs the older
-        // evc that it ran itself.
-        if older_evc.is_some() {
-            config
-                .internal()
-                .filter(|loc| *loc != at)
-                .for_each(|loc| keys.scopes.set_older_peer(loc, older_evc));
-        }
         let has_named_predecessor = named.is_some();
         let directory = Some(directory.clone());
         Ok(Versions::new(VersionSettings {
             table,
-            old,
             has_named_predecessor,
             directory,
             agreement,

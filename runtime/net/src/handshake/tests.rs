@@ -3,27 +3,18 @@
 use evc_runtime::Loc;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
 
-use super::{
-    AcceptPolicy, HandshakeError, Hello, MessageId, Proof, RestartGuard, accept, dial, version,
-};
+use super::{AcceptPolicy, HandshakeError, Hello, MessageId, Proof, RestartGuard, accept, dial};
 
 const FIRST: MessageId = MessageId { run: 0x0304, number: 7 };
 
 fn hello(fingerprint: u128) -> Hello {
-    Hello {
-        version: version(false),
-        fingerprint,
-        from: Loc::new("p"),
-        to: Loc::new("q"),
-        first: FIRST,
-    }
+    Hello { fingerprint, from: Loc::new("p"), to: Loc::new("q"), first: FIRST }
 }
 
 fn policy() -> AcceptPolicy {
     let p = Loc::new("p");
     let q = Loc::new("q");
     AcceptPolicy {
-        version: version(false),
         fingerprint: 5,
         at: q,
         known: vec![p, q],
@@ -52,17 +43,17 @@ async fn both_sides_agree() {
 async fn the_hello_is_as_documented() {
     let (mut here, mut there) = duplex(4096);
     let answer = async move {
-        let mut bytes = vec![0; 42];
+        let mut bytes = vec![0; 76];
         there.read_exact(&mut bytes).await.unwrap();
-        there.write_all(b"evml\0\x02\0").await.unwrap();
+        there.write_all(&[&b"evml\0\x04\0"[..], &[0; 33]].concat()).await.unwrap();
         bytes
     };
     let (dialled, bytes) = tokio::join!(dial(&mut here, hello(0x0102)), answer);
     dialled.unwrap();
     let run = [0, 0, 0, 0, 0, 0, 3, 4];
     let number = [0, 0, 0, 0, 0, 0, 0, 7];
-    let expected = [&b"evml\0\x02"[..], &[0; 14], &[1, 2], &run, &number, b"\x01p\x01q"].concat();
-    assert_eq!(bytes, expected);
+    let start = [&b"evml\0\x04"[..], &[0; 14], &[1, 2], &run, &number, b"\x01p\x01q"].concat();
+    assert_eq!(bytes, [start, vec![0; 34]].concat());
 }
 
 #[tokio::test]
@@ -113,7 +104,7 @@ async fn other_versions_and_answers_are_understood() {
     let cases: [(&[u8], &str); 5] = [
         (b"evml\0\x03\0", "the peer speaks version 3"),
         (b"evml\0\x03\x01\0\x05sorry", "(protocol version 3) refused"),
-        (b"evml\0\x02\x07", "neither an acceptance nor a refusal"),
+        (b"evml\0\x04\x07", "neither an acceptance nor a refusal"),
         (b"evml\0\x02\x01\xff\xff", "neither an acceptance nor a refusal"),
         (b"HTTP/1.1 400", "does not speak the protocol"),
     ];
@@ -125,12 +116,24 @@ async fn other_versions_and_answers_are_understood() {
     }
 }
 
+#[tokio::test]
+async fn the_versions_before_the_fourth_are_refused() {
+    for version in [2, 3] {
+        let (mut here, mut there) = duplex(4096);
+        here.write_all(&[b"evml\0", &[version][..]].concat()).await.unwrap();
+        here.shutdown().await.unwrap();
+        let error = accept(&mut there, &policy(), &Proof::NotAsked).await.unwrap_err();
+        let expected = format!("speaks version {version} of the protocol, this node version 4");
+        assert!(error.to_string().contains(&expected), "{error}");
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn silence_is_not_waited_for() {
     let (mut here, mut there) = duplex(4096);
     let error = dial(&mut here, hello(5)).await.unwrap_err();
     assert!(matches!(error, HandshakeError::TimedOut), "{error}");
-    there.read_exact(&mut [0; 42]).await.unwrap();
+    there.read_exact(&mut [0; 76]).await.unwrap();
     let error = accept(&mut there, &policy(), &Proof::NotAsked).await.unwrap_err();
     assert!(matches!(error, HandshakeError::TimedOut), "{error}");
 }

@@ -56,7 +56,7 @@ pub(crate) fn digest_parameters(parameters: &[Parameter], signs: bool) -> String
         digest.update(format!("{} = {}\n", parameter.name, parameter.text));
     }
     digest.update([u8::from(signs)]);
-    evc_config::hexadecimal(&digest.finalize())
+    evc_runtime::digest::hexadecimal(&digest.finalize())
 }
 
 impl Head {

@@ -6,13 +6,13 @@
 
 use std::sync::Arc;
 
+use evc_runtime::erased::{AnyProcess, AnySchema, AnySpecification};
 use evc_runtime::specification::{Instance, Program, Specification};
 use evc_runtime::upgrade::{Codec, Table};
 use evc_runtime::{Effects, Loc, Process, Schema, text};
 use evc_store::{Kept, Note};
 
 use crate::config::{Config, Parameter, Place, words};
-use crate::erased::{AnyProcess, AnySchema, AnySpecification};
 use crate::generated::Generated;
 use crate::journal::error::DataError;
 use crate::journal::head::{self, Head};
@@ -450,9 +450,8 @@ impl Folder<'_> {
             [version, predecessor],
         );
         details.former.clone_from(&former);
-        let older_evc = last.filter(|last| last.details.is_none()).map(|last| last.messages);
         let agreement = agreement.carry_over_to(version, predecessor, &former);
-        Ok(Lineage { predecessor, former, agreement, signed_for, older_evc })
+        Ok(Lineage { predecessor, former, agreement, signed_for })
     }
 
     /// Returns the digests of all versions that the node has run.

@@ -41,6 +41,7 @@ use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
 use super::keys::{SignedMessage, verify_batch};
+use super::scopes::EVERY_VERSION;
 use super::{SignatureError, Signer, Verifier, tree};
 use crate::frame::push_name;
 
@@ -258,9 +259,8 @@ impl Verifier {
                 Some(value_signature) if self.keys.values.is_cached_as_valid(&value_signature) => {
                     return;
                 }
-                _ if is_own => signer().map(|signer| {
-                    signer.sign_value(self.keys.scopes.current(), value, content, needed_tag)
-                }),
+                _ if is_own => signer()
+                    .map(|signer| signer.sign_value(EVERY_VERSION, value, content, needed_tag)),
                 Some(value_signature) => self
                     .check_in_any_scope(&value_signature)
                     .map(|()| value_signature)
@@ -314,7 +314,7 @@ impl Verifier {
         }
         // A single value is signed when it is sent.
         if new.len() > 1 {
-            self.keys.values.cache_as_valid(signer.sign_tree(self.keys.scopes.current(), &new));
+            self.keys.values.cache_as_valid(signer.sign_tree(EVERY_VERSION, &new));
         }
     }
 
@@ -454,18 +454,17 @@ impl Verifier {
         self.verify_all(signatures).map_err(|(_, error)| error)
     }
 
-    /// Batch-verifies `signatures` for the current scope, and returns whether all are valid. Each
+    /// Batch-verifies `signatures` for [`EVERY_VERSION`], and returns whether all are valid. Each
     /// valid batch is added to the cache.
     fn is_valid_batch<'c>(&self, signatures: impl Iterator<Item = &'c ValueSignature>) -> bool {
         // Several values of a message can have the same signature.
         let new = signatures
             .filter(|value_signature| !self.keys.values.is_cached_as_valid(value_signature));
         let new: Vec<&ValueSignature> = new.collect::<BTreeSet<_>>().into_iter().collect();
-        let scope = self.keys.scopes.current();
         new.chunks(BATCH_MAX).all(|signatures| {
             let batch = signatures
                 .iter()
-                .map(|value_signature| self.verification_input(scope, value_signature));
+                .map(|value_signature| self.verification_input(EVERY_VERSION, value_signature));
             let hold = batch.collect::<Result<Vec<_>, _>>().is_ok_and(|all| verify_batch(&all));
             if hold {
                 for value_signature in signatures {

@@ -200,7 +200,6 @@ async fn nobody_speaks_for_another_location() {
     let from =
         crate::transport::security::Security::from_config(&config, Loc::new("client")).unwrap();
     let hello = |from, to| crate::handshake::Hello {
-        version: crate::handshake::version(false),
         fingerprint: evc_runtime::Schema::fingerprint(&Messages::new()),
         from: Loc::new(from),
         to: Loc::new(to),
@@ -245,7 +244,11 @@ async fn who_speaks_tls_to_an_open_node_is_told() {
 
 async fn unusable(config: &Config) -> String {
     let options = Options::watched(Arc::new(Silent));
-    let bound = Cluster::bind(config, Messages::new(), vec![player("a")], options).await;
+    let bound = Cluster::builder(config, Messages::new())
+        .nodes(vec![player("a")])
+        .options(options)
+        .bind()
+        .await;
     let error = bound.err().unwrap();
     assert_eq!(error.exit_code(), 2);
     error.to_string()

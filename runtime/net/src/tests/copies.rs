@@ -5,15 +5,13 @@ use std::path::Path;
 use std::time::Duration;
 
 use evc_runtime::Loc;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpListener;
 use tokio::time::sleep;
 
 use super::data::{Folder, start};
 use super::kit::{
     self, Running, Seen, client, config, config_with, exchange, msg, receive, send, within,
 };
-use crate::handshake::{MAGIC, VERSION};
 use crate::{Client, Config, Unready};
 
 /// Replaces the folder of `a` in `to` by a copy of that in `from`, as `cp` does.
@@ -201,52 +199,4 @@ async fn a_node_is_not_ready_while_its_peers_refuse_it() {
     a.stop().await;
     until(&b, "b", Unready::Refused, false).await;
     b.stop().await;
-}
-
-/// Stands for a node of an older evc at `front`: it refuses version 5, and passes other connections
-/// on to `back`.
-async fn older_evc(front: TcpListener, back: String) {
-    loop {
-        let (mut outer, _) = front.accept().await.unwrap();
-        let back = back.clone();
-        tokio::spawn(async move {
-            let mut start = [0; 6];
-            outer.read_exact(&mut start).await?;
-            if u16::from_be_bytes([start[4], start[5]]) > VERSION {
-                outer.write_all(&[&MAGIC[..], &VERSION.to_be_bytes(), &[1, 0, 0]].concat()).await?;
-                return tokio::io::copy(&mut outer, &mut tokio::io::sink()).await.map(drop);
-            }
-            let mut inner = TcpStream::connect(back).await?;
-            inner.write_all(&start).await?;
-            tokio::io::copy_bidirectional(&mut outer, &mut inner).await.map(drop)
-        });
-    }
-}
-
-#[tokio::test]
-async fn a_peer_with_an_older_evc_gets_no_gaps_and_its_refusal_excludes() {
-    let config = config();
-    let [data, old] = ["older", "older-old"].map(Folder::new);
-    let mut client = client(&config).await;
-    let a = start(&config, &data.0, &["a"]).await;
-    copy(&data.0, &old.0);
-    burst(&mut client, 3000).await;
-    let back = kit::unused().to_string();
-    let front = TcpListener::bind(kit::address(&config, "b")).await.unwrap();
-    let proxy = tokio::spawn(older_evc(front, back.clone()));
-    let options = |eyes| crate::Options { listen: Some(back), ..crate::Options::watched(eyes) };
-    let b = kit::start_so(&config, vec![kit::player("b")], false, options).await;
-    within(async {
-        while b.counters("b").events() < 1024 {
-            sleep(Duration::from_millis(2)).await;
-        }
-    })
-    .await;
-    exchange(&mut client, 1).await;
-    assert_eq!(b.counters("b").count("rejected: message"), 0);
-    a.stop().await;
-    roll_back(&old.0, &data.0);
-    assert_excluded(&config, &data.0).await;
-    b.stop().await;
-    proxy.abort();
 }

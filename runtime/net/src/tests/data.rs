@@ -59,7 +59,7 @@ pub async fn start(config: &Config, folder: &Path, nodes: &[&str]) -> Running {
 async fn refusal(config: &Config, folder: &Path, schema: Messages) -> DataError {
     let data = Some(folder.to_owned());
     let options = Options { data, ..Options::watched(Arc::new(Silent)) };
-    match Cluster::bind(config, schema, vec![player("a")], options).await {
+    match Cluster::builder(config, schema).nodes(vec![player("a")]).options(options).bind().await {
         Err(RunError::Data { source, .. }) => source,
         Err(error) => panic!("{error}"),
         Ok(_) => panic!("the node must not start"),
@@ -126,7 +126,9 @@ async fn a_folder_belongs_to_one_program_and_specification() {
     let options = Options { data, ..Options::watched(Arc::new(Silent)) };
     let schema = Messages::of_another_specification();
     let nodes = vec![player("a")];
-    assert!(Cluster::bind(&elsewhere, schema, nodes, options).await.is_ok());
+    assert!(
+        Cluster::builder(&elsewhere, schema).nodes(nodes).options(options).bind().await.is_ok()
+    );
 }
 
 #[tokio::test]

@@ -7,9 +7,13 @@ use crate::{ClientError, Cluster, EmbeddedClient, Loss, Observer, Options, Silen
 
 /// Runs nodes with a client in the same program.
 async fn run(config: &crate::Config, nodes: &[&str]) -> (EmbeddedClient<Messages>, Stopper) {
-    let nodes = nodes.iter().map(|name| player(name)).collect();
+    let nodes = nodes.iter().map(|name| player(name));
     let silent: std::sync::Arc<dyn Observer> = std::sync::Arc::new(Silent);
-    let bound = Cluster::bind(config, Messages::new(), nodes, Options::watched(silent)).await;
+    let bound = Cluster::builder(config, Messages::new())
+        .nodes(nodes)
+        .options(Options::watched(silent))
+        .bind()
+        .await;
     let mut cluster = bound.unwrap();
     let client = cluster.client(config, Loc::new("client")).await.unwrap();
     let stopper = cluster.stopper();
@@ -56,7 +60,11 @@ async fn nodes_of_other_programs_reach_it_too() {
 async fn only_an_external_location_can_be_played() {
     let config = config();
     let options = Options::watched(std::sync::Arc::new(Silent));
-    let bound = Cluster::bind(&config, Messages::new(), vec![player("a")], options).await;
+    let bound = Cluster::builder(&config, Messages::new())
+        .nodes(vec![player("a")])
+        .options(options)
+        .bind()
+        .await;
     let refused = bound.unwrap().client(&config, Loc::new("b")).await;
     assert!(matches!(refused, Err(ClientError::Internal(loc)) if loc == Loc::new("b")));
 }

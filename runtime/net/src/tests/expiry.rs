@@ -116,7 +116,11 @@ async fn bad_files_are_refused_and_the_old_ones_stay_in_use() {
     let own = folder.sound();
     let config = config(&folder);
     let options = Options::watched(Arc::new(Silent));
-    let bound = Cluster::bind(&config, Messages::new(), vec![player("a")], options).await;
+    let bound = Cluster::builder(&config, Messages::new())
+        .nodes(vec![player("a")])
+        .options(options)
+        .bind()
+        .await;
     let cluster = bound.unwrap();
     let certificates = cluster.certificates();
     tokio::spawn(cluster.run());
@@ -157,7 +161,11 @@ async fn a_client_in_the_program_gets_new_certificates_too() {
     folder.sound();
     let config = config(&folder);
     let options = Options::watched(Arc::new(Silent));
-    let bound = Cluster::bind(&config, Messages::new(), vec![player("a")], options).await;
+    let bound = Cluster::builder(&config, Messages::new())
+        .nodes(vec![player("a")])
+        .options(options)
+        .bind()
+        .await;
     let mut cluster = bound.unwrap();
     let mut client = cluster.client(&config, Loc::new("client")).await.unwrap();
     folder.sound();

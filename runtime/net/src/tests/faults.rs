@@ -13,7 +13,11 @@ use crate::{Client, ClientError, Cluster, Config, Options, RunError, Silent};
 
 pub async fn refused(config: &Config, name: &str) -> RunError {
     let options = Options::watched(Arc::new(Silent));
-    let bound = Cluster::bind(config, Messages::new(), vec![player(name)], options).await;
+    let bound = Cluster::builder(config, Messages::new())
+        .nodes(vec![player(name)])
+        .options(options)
+        .bind()
+        .await;
     bound.err().expect("this cannot be run")
 }
 

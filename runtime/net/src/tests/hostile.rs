@@ -12,7 +12,7 @@ use super::kit::{
 };
 use crate::config::Config;
 use crate::frame;
-use crate::handshake::{self, Hello, MessageId, TAKEN, version};
+use crate::handshake::{self, Hello, MessageId, TAKEN};
 use crate::node::OWN_MAX;
 use crate::transport::listener::CONNECTIONS_MAX;
 
@@ -29,13 +29,7 @@ pub async fn introduce(config: &Config, from: &str) -> TcpStream {
 async fn resume(config: &Config, from: &str, first: MessageId) -> TcpStream {
     let mut stream = connect(config).await;
     let fingerprint = Messages::new().fingerprint();
-    let hello = Hello {
-        version: version(false),
-        fingerprint,
-        from: Loc::new(from),
-        to: Loc::new("a"),
-        first,
-    };
+    let hello = Hello { fingerprint, from: Loc::new(from), to: Loc::new("a"), first };
     handshake::dial(&mut stream, hello).await.unwrap();
     stream
 }
@@ -130,7 +124,6 @@ async fn wrong_claims_in_the_hello() {
     for (fingerprint, from, to, cause, reason) in cases {
         let mut peer = connect(&config).await;
         let hello = Hello {
-            version: version(false),
             fingerprint,
             from: Loc::new(from),
             to: Loc::new(to),

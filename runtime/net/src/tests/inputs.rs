@@ -61,7 +61,11 @@ async fn a_client_in_the_program_is_refused_without_losing_its_next_message() {
     for is_companion in [false, true] {
         let config = strict(&config());
         let options = Options::watched(Arc::new(Silent));
-        let bound = Cluster::bind(&config, Messages::new(), vec![player("a")], options).await;
+        let bound = Cluster::builder(&config, Messages::new())
+            .nodes(vec![player("a")])
+            .options(options)
+            .bind()
+            .await;
         let mut cluster = bound.unwrap();
         let first = if is_companion {
             let mut client = cluster.companion(&config, at, a).unwrap();

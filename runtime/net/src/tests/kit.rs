@@ -1,9 +1,8 @@
 //! The specification of the tests, and helpers to run it.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::{SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::Duration;
 
 use evc_runtime::schema::fingerprint;
@@ -17,7 +16,6 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
 use crate::report::observe::Reporter;
-use crate::signing::PublicKeys;
 use crate::transport::link::LinkContext;
 use crate::versions::Versions;
 use crate::{
@@ -302,18 +300,9 @@ pub fn config_with(rest: &str, head: &str) -> Config {
     Config::parse("test.toml", &text).unwrap()
 }
 
-/// A free address that no other test in this program uses. Its port is below those that systems
-/// give to outgoing connections, one of which could take it before the node does.
+/// A free address that no other test in this program uses.
 pub fn unused() -> SocketAddr {
-    static NEXT: AtomicU16 = AtomicU16::new(0);
-    // Programs that run at the same time start with different ports.
-    let first = 28_000 + u16::try_from(std::process::id() % 40).unwrap() * 100;
-    loop {
-        let port = first + NEXT.fetch_add(1, Ordering::Relaxed);
-        if let Ok(socket) = TcpListener::bind(("127.0.0.1", port)) {
-            return socket.local_addr().unwrap();
-        }
-    }
+    SocketAddr::from(([127, 0, 0, 1], evc_cluster::free_port()))
 }
 
 pub fn address(config: &Config, name: &str) -> String {
@@ -426,7 +415,8 @@ pub async fn try_start(
 ) -> Result<Running, RunError> {
     let (sender, seen) = mpsc::unbounded_channel();
     let options = options(Arc::new(Eyes(sender, events)));
-    let cluster = Cluster::bind(config, Messages::new(), nodes, options).await?;
+    let cluster =
+        Cluster::builder(config, Messages::new()).nodes(nodes).options(options).bind().await?;
     let stopper = cluster.stopper();
     let addresses = cluster.addresses();
     let tallies = cluster.tallies();
@@ -504,7 +494,6 @@ pub async fn exchange(client: &mut Client<Messages>, n: i64) {
 
 /// What a link says about messages of this fingerprint, without keys.
 pub fn link_context(fingerprint: u128) -> LinkContext {
-    let versions = Versions::for_client(Table::unlisted(fingerprint), None);
-    let keys = PublicKeys::from_config(&config(), &Messages::new()).unwrap();
-    LinkContext { versions: Arc::new(versions), keys, signer: None }
+    let versions = Versions::for_client(Table::unlisted(fingerprint));
+    LinkContext { versions: Arc::new(versions), signer: None }
 }

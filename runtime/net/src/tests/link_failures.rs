@@ -11,7 +11,7 @@ use super::kit::{
     LIMIT, LONG, Messages, Seen, address, client, config, exchange, msg, receive, send, start,
     unused, within,
 };
-use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, version};
+use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard};
 use crate::transport::link::{QUEUE_BYTES_MAX, QUEUE_MAX};
 use crate::{Config, LevelFilter};
 
@@ -96,7 +96,6 @@ async fn a_peer_that_does_not_read_costs_little() {
     let fingerprint = Messages::new().fingerprint();
     let at = Loc::new("client");
     let policy = AcceptPolicy {
-        version: version(false),
         fingerprint,
         at,
         known: vec![Loc::new("a")],
@@ -166,7 +165,7 @@ async fn every_refusal_has_one_line_with_its_reason() {
     let hello = |fingerprint, to| {
         let from = Loc::new("b");
         let to = Loc::new(to);
-        Hello { version: version(false), fingerprint, from, to, first: MessageId::begin() }
+        Hello { fingerprint, from, to, first: MessageId::begin() }
     };
     let dial = async |hello| {
         let mut stream = TcpStream::connect(address(&config, "a")).await.unwrap();

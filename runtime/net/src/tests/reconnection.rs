@@ -15,7 +15,7 @@ use crate::clients::client::{Listening, create_client_listener};
 use crate::connection::LocalDialer;
 use crate::directory::{Address, Moves};
 use crate::frame;
-use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, TAKEN, version};
+use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, TAKEN};
 use crate::signing::PublicKeys;
 use crate::transport::link::{Link, Route};
 use crate::transport::security::Security;
@@ -116,7 +116,7 @@ fn numbered(number: u32) -> Vec<u8> {
 fn policy(from: Loc, to: Loc) -> AcceptPolicy {
     let known = vec![from];
     let restart_guard = RestartGuard::default();
-    AcceptPolicy { version: version(false), fingerprint: 1, at: to, known, restart_guard }
+    AcceptPolicy { fingerprint: 1, at: to, known, restart_guard }
 }
 
 #[tokio::test]
@@ -129,8 +129,7 @@ async fn cuts_within_messages_repeat_nothing_and_keep_the_order() {
     let to = Loc::new("b");
     let stopper = Stopper::new();
     let (reporter, mut seen) = reporter(from);
-    let hello =
-        Hello { version: version(false), fingerprint: 1, from, to, first: MessageId::begin() };
+    let hello = Hello { fingerprint: 1, from, to, first: MessageId::begin() };
     let route = Route {
         hello,
         link_context: link_context(1),
@@ -176,8 +175,7 @@ async fn a_node_of_the_same_program_is_reached_without_a_socket() {
     let to = Loc::new("b");
     let stopper = Stopper::new();
     let (reporter, _) = reporter(from);
-    let hello =
-        Hello { version: version(false), fingerprint: 1, from, to, first: MessageId::begin() };
+    let hello = Hello { fingerprint: 1, from, to, first: MessageId::begin() };
     let (local_dialer, mut dialled) = LocalDialer::new();
     // Nothing listens at this address.
     let address = Address::fixed("nobody.invalid:7001");
@@ -216,8 +214,7 @@ async fn a_peer_that_takes_nothing_any_more_is_left() {
     let to = Loc::new("b");
     let stopper = Stopper::new();
     let (reporter, mut seen) = reporter(from);
-    let hello =
-        Hello { version: version(false), fingerprint: 1, from, to, first: MessageId::begin() };
+    let hello = Hello { fingerprint: 1, from, to, first: MessageId::begin() };
     let route = Route {
         hello,
         link_context: link_context(1),
@@ -286,8 +283,7 @@ async fn a_new_connection_waits_until_the_old_one_is_empty() {
         let mut stream = TcpStream::connect(address(&config, "client")).await.unwrap();
         // As links do. Otherwise the system would delay the data after a short message.
         stream.set_nodelay(true).unwrap();
-        let hello =
-            Hello { version: version(false), fingerprint: schema.fingerprint(), from, to, first };
+        let hello = Hello { fingerprint: schema.fingerprint(), from, to, first };
         handshake::dial(&mut stream, hello).await.unwrap();
         for number in numbers {
             let frame = frame::frame(|out| schema.encode(&msg("done", number), out)).unwrap();

@@ -15,7 +15,7 @@ use tokio::task::{JoinHandle, yield_now};
 use super::data::Folder;
 use super::kit::{LIMIT, address, unused, within};
 use super::signed::Keys;
-use crate::handshake::{self, Hello, MessageId, TAKEN, version};
+use crate::handshake::{self, Hello, MessageId, TAKEN};
 use crate::signing::scopes::EVERY_VERSION;
 use crate::signing::unverified::{ConnectionState, ProcessCopier};
 use crate::signing::{PublicKeys, Signer, Verifier};
@@ -150,8 +150,9 @@ async fn try_start(
         (at, Some(Relay { at, kept: Vec::new() }))
     };
     let options = Options { data: data.map(Path::to_owned), ..Options::watched(Arc::new(Silent)) };
-    let nodes = nodes.iter().map(relay).collect();
-    let cluster = Cluster::bind(config, Messages::new(), nodes, options).await?;
+    let nodes = nodes.iter().map(relay);
+    let cluster =
+        Cluster::builder(config, Messages::new()).nodes(nodes).options(options).bind().await?;
     let stopper = cluster.stopper();
     let tallies = cluster.tallies();
     Ok(Running { stopper, tallies, task: tokio::spawn(cluster.run()) })
@@ -253,7 +254,7 @@ async fn introduce(config: &Config) -> TcpStream {
     let fingerprint = Messages::new().fingerprint();
     let from = Loc::new("a");
     let to = Loc::new("b");
-    let hello = Hello { version: version(true), fingerprint, from, to, first: MessageId::begin() };
+    let hello = Hello { fingerprint, from, to, first: MessageId::begin() };
     handshake::dial(&mut stream, hello).await.unwrap();
     stream
 }

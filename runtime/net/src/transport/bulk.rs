@@ -15,7 +15,6 @@ use tokio::sync::mpsc;
 use crate::directory::Address;
 use crate::handshake::Hello;
 use crate::report::observe::DialError;
-use crate::signing::PublicKeys;
 use crate::transport::link::{LinkContext, Route, dial};
 use crate::transport::routes::Routes;
 use crate::transport::security::Security;
@@ -31,7 +30,6 @@ pub type Incoming = mpsc::Receiver<(Loc, Box<dyn Stream>)>;
 pub struct Dialer {
     hello: Hello,
     security: Security,
-    keys: Arc<PublicKeys>,
     /// A weak reference, because the versions keep the node's data folder locked and must be
     /// dropped with the node.
     versions: Weak<Versions>,
@@ -39,9 +37,8 @@ pub struct Dialer {
 
 impl Dialer {
     pub(crate) fn from_routes(Routes { hello, security, link_context, .. }: &Routes) -> Self {
-        let keys = Arc::clone(&link_context.keys);
         let versions = Arc::downgrade(&link_context.versions);
-        Self { hello: *hello, security: security.clone(), keys, versions }
+        Self { hello: *hello, security: security.clone(), versions }
     }
 
     /// Opens a bulk connection to the node `to` at `address`. `to` may also be the name of the
@@ -54,7 +51,7 @@ impl Dialer {
         let versions = self.versions.upgrade().ok_or_else(stopped)?;
         let route = Route {
             hello: Hello { to, ..self.hello },
-            link_context: LinkContext { versions, keys: Arc::clone(&self.keys), signer: None },
+            link_context: LinkContext { versions, signer: None },
             address: Address::fixed(address),
             security: self.security.clone(),
             local_dialer: None,

@@ -45,19 +45,19 @@ use crate::admission::Admission;
 use crate::connection::{Connection, GONE, LocalDialer};
 use crate::directory::Address;
 use crate::frame::{self, Whole};
-use crate::handshake::{self, HandshakeError, Hello, Negotiated, TAKEN};
+use crate::handshake::{self, Hello, Negotiated, TAKEN};
 use crate::host::BoxFuture;
 use crate::latch::Latch;
 use crate::queue::{Loss, Queue, Room};
 use crate::report::metrics::Gauge;
 use crate::report::observe::{DialError, Reporter};
-use crate::signing::{PublicKeys, Signer};
+use crate::signing::Signer;
 use crate::socket;
 use crate::starts::Starts;
 use crate::stop::Stopping;
 use crate::transport::security::Security;
 use crate::versions::translator::Translator;
-use crate::versions::{Purpose, VersionInfo, Versions};
+use crate::versions::{Purpose, Versions};
 
 pub(crate) use self::status::LinkStatus;
 pub use crate::queue::{QUEUE_BYTES_MAX, QUEUE_MAX};
@@ -72,11 +72,10 @@ pub const FLUSH_TIME_MAX: Duration = Duration::from_secs(1);
 /// How many times a sender yields to other tasks before it drops a message for a full queue.
 const TURNS_WHEN_FULL: u32 = 8;
 
-/// The data that all links of a location share: its versions, and its keys.
+/// The data that all links of a location share: its versions, and its key.
 #[derive(Clone)]
 pub(crate) struct LinkContext {
     pub versions: Arc<Versions>,
-    pub keys: Arc<PublicKeys>,
     /// The location's private key, if it signs messages.
     pub signer: Option<Arc<Signer>>,
 }
@@ -206,73 +205,30 @@ impl Drop for Link {
     }
 }
 
-/// Connects along `route` and performs the handshake. Falls back to older protocol versions if the
-/// peer refuses.
+/// Connects along `route` and performs the handshake.
 pub(crate) fn dial(
     route: &Route,
     purpose: Purpose,
 ) -> BoxFuture<'_, Result<(Connection, Negotiated), DialError>> {
     Box::pin(async move {
-        let LinkContext { versions, keys, .. } = &route.link_context;
-        let initiate = async |purpose, starts| {
-            let mut connection = open_connection(route).await?;
-            let negotiated =
-                handshake::initiate(&mut connection, route.hello, versions, purpose, starts);
-            let negotiated = negotiated.await.map_err(DialError::Handshake)?;
-            Ok((connection, negotiated))
-        };
-        let mut dialled = initiate(purpose, route.sender_starts()).await;
-        // An older evc does not support inquiries. It accepts or refuses the node as on any other
-        // connection.
-        let purpose = if purpose == Purpose::Inquiry { Purpose::Messages } else { purpose };
-        if route.sender_starts().is_some()
-            && is_refused_by_older_peer(&dialled, handshake::CHALLENGED)
-        {
-            dialled = initiate(purpose, None).await;
-        }
-        if purpose == Purpose::Messages && is_refused_by_older_peer(&dialled, handshake::VERSION) {
-            dialled = dial_legacy(route).await;
-        }
+        let dialled = connect_and_initiate(route, purpose).await;
         if let Some(admission) = &route.admission {
             admission.record_handshake(route.hello.to, dialled.as_ref().map(drop)).await;
         }
-        let dialled = dialled?;
-        keys.scopes.set_older_peer(
-            route.hello.to,
-            dialled.1.is_legacy.then_some(dialled.1.table.fingerprint),
-        );
-        Ok(dialled)
+        dialled
     })
 }
 
-/// Returns whether `dialled` is a refusal by a peer whose protocol version is older than `version`.
-fn is_refused_by_older_peer<T>(dialled: &Result<T, DialError>, version: u16) -> bool {
-    matches!(
-        dialled,
-        Err(DialError::Handshake(HandshakeError::Refused { theirs, .. })) if *theirs < version
-    )
-}
-
-/// Connects to a node of an older evc, which accepts only the messages of its own version. Tries
-/// the handshake of the predecessor first, then that of this version.
-async fn dial_legacy(route: &Route) -> Result<(Connection, Negotiated), DialError> {
+async fn connect_and_initiate(
+    route: &Route,
+    purpose: Purpose,
+) -> Result<(Connection, Negotiated), DialError> {
+    let mut connection = open_connection(route).await?;
     let versions = &route.link_context.versions;
-    let admitted = versions.check_peer_version(route.hello.to, VersionInfo::default());
-    admitted.map_err(|why| DialError::Handshake(HandshakeError::Incompatible(why)))?;
-    let attempt = async |hello, table: &Arc<Table>| {
-        let mut connection = open_connection(route).await?;
-        handshake::dial(&mut connection, hello).await.map_err(DialError::Handshake)?;
-        handshake::check_tables_compatible(&versions.table, table).map_err(DialError::Handshake)?;
-        Ok((connection, Negotiated::legacy(Arc::clone(table))))
-    };
-    if let Some(old) = &versions.old {
-        let version = handshake::version(old.has_signed_values());
-        match attempt(Hello { version, fingerprint: old.fingerprint, ..route.hello }, old).await {
-            Err(DialError::Handshake(HandshakeError::Refused { .. })) => {}
-            dialled => return dialled,
-        }
-    }
-    attempt(route.hello, &versions.table).await
+    let starts = route.sender_starts();
+    let negotiated = handshake::initiate(&mut connection, route.hello, versions, purpose, starts);
+    let negotiated = negotiated.await.map_err(DialError::Handshake)?;
+    Ok((connection, negotiated))
 }
 
 /// Opens a connection along `route`, in memory or over a secured socket, without the handshake.
@@ -485,9 +441,6 @@ impl Worker {
                 return End::Cut(io::Error::other(why));
             }
             self.translate_pending(&negotiated.table);
-            if self.route.sender_starts().is_some() && !negotiated.is_challenged {
-                self.remove_gaps();
-            }
             if let Err(error) = self.write_pending(connection).await {
                 return End::Cut(error);
             }
@@ -521,19 +474,6 @@ impl Worker {
         self.begin = 0;
         self.table = Arc::clone(table);
         self.queue.set_bytes_in_writing(self.pending.len());
-    }
-
-    /// Removes the pending gap frames, which an older evc does not support. The sequence numbers of
-    /// the next connection start after the gaps.
-    fn remove_gaps(&mut self) {
-        let frames = self.pending.get(self.begin..).unwrap_or_default();
-        let lost = frame::count_complete_frames(frames).lost;
-        if lost > 0 {
-            self.route.hello.first.number += lost;
-            self.pending = frame::without_gaps(frames);
-            self.begin = 0;
-            self.queue.set_bytes_in_writing(self.pending.len());
-        }
     }
 
     /// Writes everything pending. After an error, messages that were not written completely remain

@@ -366,17 +366,10 @@ impl<S: Schema> Shared<S> {
         self.serve_after_handshake(accepted, &here, true).await;
     }
 
-    /// Performs the accepting side of the handshake, and records whether the peer runs an older
-    /// evc.
+    /// Performs the accepting side of the handshake.
     async fn accept_handshake(&self, connection: Connection, proof: &Proof) -> Accepted {
         let Self { policy, directory, versions, .. } = self;
-        let (stream, hello, negotiated) =
-            respond_to_hello(connection, policy, directory, versions, proof).await?;
-        self.verifier.keys.scopes.set_older_peer(
-            hello.from,
-            negotiated.is_legacy.then_some(negotiated.table.fingerprint),
-        );
-        Ok((stream, hello, negotiated))
+        respond_to_hello(connection, policy, directory, versions, proof).await
     }
 
     /// Serves a connection after its handshake according to its purpose, and reports why it was

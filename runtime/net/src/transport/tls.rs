@@ -11,7 +11,6 @@
 mod certificate;
 mod expiry;
 mod keyring;
-mod pem;
 
 use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};

@@ -27,8 +27,6 @@ pub(crate) struct Lineage {
     pub agreement: Agreement,
     /// The fingerprints for which an older evc may have signed values.
     pub signed_for: Vec<u128>,
-    /// The fingerprint of the older evc that has run this node until now, if one did.
-    pub older_evc: Option<u128>,
 }
 
 /// The stage of a node in a version switch, after which it rejects older versions.

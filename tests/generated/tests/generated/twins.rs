@@ -30,7 +30,9 @@ macro_rules! outcome {
         let params = evc_runtime::Fixed::new(params);
         let schema = <$module::Messages>::of(&params).expect("its headers are literal");
         let here = evc_runtime::Loc::new(evc_tests::answers::HERE);
-        let node = $module::at(&params, here).expect("it can be installed");
+        let (schema, install) =
+            evc_fixtures::boxing::boxed(schema, |loc| $module::at(&params, loc));
+        let node = install(here).expect("it can be installed");
         let found = evc_tests::answers::answers(&schema, node);
         super::Outcome { name: $name, found, expected: $expected }
     }};
@@ -80,7 +82,7 @@ macro_rules! compared {
                     continue;
                 }
             };
-            let install = |loc| at(&params, loc);
+            let (schema, install) = evc_fixtures::boxing::boxed(schema, |loc| at(&params, loc));
             compare::compare(&$system, &$sources, values, seed, &schema, &install);
         }
     };

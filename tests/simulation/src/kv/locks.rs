@@ -4,9 +4,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use evc_net::host::lock;
-use kv_core::member::log::ScriptLog;
 use kv_core::member::machine::Watch;
-use kv_core::member::time::REPORTS_VERSION;
 use kv_core::order::Failure;
 use kv_core::resp::{Version, put_request};
 use tokio::time::sleep;
@@ -26,11 +24,9 @@ pub struct Locks {
     leases: Mutex<Leases>,
 }
 
-/// The time until which a client may rely on a lifetime that it asks for now. Before the members
-/// have agreed on reports, `kv` promises nothing.
-fn promise(at: &Endpoint, length: Duration) -> Duration {
-    let has_reports = at.log.status().command_version >= REPORTS_VERSION;
-    if has_reports { elapsed() + length } else { Duration::ZERO }
+/// The time until which a client may rely on a lifetime that it asks for now.
+fn promise(length: Duration) -> Duration {
+    elapsed() + length
 }
 
 impl Locks {
@@ -98,7 +94,7 @@ impl Locks {
     /// Tries to take a lock, and returns the number of its lease.
     pub async fn acquire(&self, key: &'static str, length: Duration) -> Option<usize> {
         let at = self.connect().await;
-        let number = self.leases().add(key, promise(&at, length));
+        let number = self.leases().add(key, promise(length));
         let command = format!("SET {key} {number} NX PX {}", length.as_millis());
         match self.call(&at, key, &command, Vec::new()).await {
             Ok(holder) if holder == Some(number) => {
@@ -125,7 +121,7 @@ impl Locks {
                 judge.count("locks released");
                 return self.call(&at, key, &format!("DEL {key}"), watches).await.ok().map(drop);
             }
-            let promised = promise(&at, length);
+            let promised = promise(length);
             let command = format!("PEXPIRE {key} {}", length.as_millis());
             let holder = self.call(&at, key, &command, watches).await.ok()??;
             judge.require(holder == number, format_args!("lease {number} renews lease {holder}"));

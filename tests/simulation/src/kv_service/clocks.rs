@@ -1,5 +1,4 @@
-//! The monotonic clock and the wall clock of a simulated machine. Only `kv` reads them: timers keep
-//! real time.
+//! The monotonic clock of a simulated machine. Only `kv` reads it: timers keep real time.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -23,8 +22,6 @@ pub struct Setting {
     /// The reading of the monotonic clock at that time.
     reading: Duration,
     rate: u32,
-    /// The time by which the wall clock is ahead of the monotonic one.
-    offset: Duration,
 }
 
 impl Setting {
@@ -32,10 +29,6 @@ impl Setting {
         let since = elapsed();
         let reading = self.reading + (since - self.since) * self.rate / RIGHT_RATE;
         Self { since, reading, ..self }
-    }
-
-    fn wall(self) -> Duration {
-        self.current().reading + self.offset
     }
 }
 
@@ -51,27 +44,24 @@ impl Clocks {
     /// Clocks with the right rate and any readings.
     pub fn new(dice: &Dice, is_faulty: bool) -> Self {
         let reading = dice.millis(HOUR_MILLIS);
-        let offset = dice.millis(HOUR_MILLIS);
-        let setting = Setting { since: elapsed(), reading, rate: RIGHT_RATE, offset };
+        let setting = Setting { since: elapsed(), reading, rate: RIGHT_RATE };
         Self { setting: Arc::new(Mutex::new(setting)), is_faulty }
     }
 
     /// The clock of a member that starts on this machine.
     pub fn for_member(&self) -> Clock {
         let monotonic = Arc::clone(&self.setting);
-        let wall = Arc::clone(&self.setting);
-        Clock::new(move || lock(&monotonic).current().reading, move || lock(&wall).wall())
+        Clock::new(move || lock(&monotonic).current().reading)
     }
 
     /// Changes the rate, or lets a clock jump.
     pub fn disturb(&self, dice: &Dice) -> Setting {
         let mut setting = lock(&self.setting);
         *setting = setting.current();
-        match dice.below(4) {
-            0 => setting.offset = dice.millis(HOUR_MILLIS),
-            1 if self.is_faulty => setting.reading = dice.millis(HOUR_MILLIS),
+        match dice.below(3) {
+            0 if self.is_faulty => setting.reading = dice.millis(HOUR_MILLIS),
             _ if self.is_faulty => setting.rate = dice.pick(&[0, 108, 200, 10_000]),
-            1 => setting.rate = dice.pick(&[0, 50, 92]),
+            0 => setting.rate = dice.pick(&[0, 50, 92]),
             _ => setting.rate = RIGHT_RATE,
         }
         *setting

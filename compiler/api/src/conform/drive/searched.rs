@@ -89,10 +89,9 @@ pub fn verify_and_test_program(
             return Err(Error::input("expected a node that the program replaces, found none"));
         }
 
-        let mut settings = verify::Settings::default();
+        let mut settings = verify::Settings { ignores_list: true, ..verify::Settings::default() };
         settings.search.failures = failures.clone();
-        let all = &verify::Selection::all_claims();
-        let verification = verify::verify_selected(deployment, &settings, all, host, |_| Ok(()))?;
+        let verification = verify::verify(deployment, &settings, host)?;
         let mut left_out = verification.left_out().clone();
         if verification.answer() == Answer::No {
             let reason = "the specification itself fails verification";

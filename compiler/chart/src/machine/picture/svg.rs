@@ -12,6 +12,7 @@ use super::lanes::{Lanes, Traffic};
 use super::palette;
 use crate::machine::automaton::StateMachine;
 use crate::machine::text;
+use crate::markup::escape_xml;
 
 /// The width of a character of a state's name.
 const CHARACTER: i32 = 7;
@@ -455,9 +456,4 @@ fn assign_state_symbols(machine: &StateMachine) -> Vec<Option<String>> {
     let mut signs = ["◎", "◆", "▲", "■", "★"].into_iter();
     let sign = |count| if count > ARROWS_MAX { signs.next() } else { None };
     counts.into_iter().map(sign).map(|sign| sign.map(str::to_owned)).collect()
-}
-
-/// Escapes a text for XML.
-pub fn escape_xml(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }

@@ -3,13 +3,9 @@
 //! The sort of a type may contain *junk*: elements that are not values of the type, such as the
 //! negative numbers for `Nat`. The solver must not use junk as a witness.
 
-use std::collections::BTreeSet;
-
 use evc_hir::scope::{Scope, apply_scope, reduce_application};
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{
-    Connective, Expr, ExprKind, LibraryType, LocalId, Quantifier, TypeDefId, TypeDefKind,
-};
+use evc_hir::{Connective, Expr, ExprKind, LibraryType, LocalId, Quantifier, TypeDefKind};
 use evc_solver::{Call, Witnesses};
 
 use super::{Translated, Translation};
@@ -54,7 +50,7 @@ impl Translation {
         let ty = self.hir[id].scheme.ty;
         self.is_always_junk_free(ty)
             || self.restricts_variable(id, quantifier, body, 0)
-            || self.is_lemma && !self.has_junk(ty, &BTreeSet::new())
+            || self.is_lemma && !self.has_junk(ty)
     }
 
     /// Returns whether, in every configuration, each element of the sort of `ty` is a real value of
@@ -68,31 +64,22 @@ impl Translation {
     }
 
     /// Returns whether the sort of `ty` contains junk (elements that are not values of `ty`) that a
-    /// formula can distinguish from all real values. `open` contains the recursive types that are
-    /// being visited.
-    fn has_junk(&self, ty: TyId, open: &BTreeSet<TypeDefId>) -> bool {
-        self.hir.types.any_part(ty, &|view| match view {
+    /// formula can distinguish from all real values.
+    fn has_junk(&self, ty: TyId) -> bool {
+        self.hir.any_type_within(ty, &|view| match view {
             View::Con(Con::Nat, _) => true,
-            View::Con(Con::Named(id, _), args) if !open.contains(id) => {
-                let open = &(open | &BTreeSet::from([*id]));
-                match &self.hir[*id].kind {
-                    TypeDefKind::Data(constructors) => {
-                        constructors.iter().any(|constructor| self.has_junk(constructor.ty, open))
-                    }
-                    TypeDefKind::Abstract(inner) => self.has_junk(*inner, open),
-                    TypeDefKind::Constant { library: Some(LibraryType::Map), .. } => {
-                        !self.has_finite_key_type(args)
-                    }
-                    TypeDefKind::Set { implementation } | TypeDefKind::Map { implementation } => {
-                        let ty = implementation.ty;
-                        let View::Con(_, args) = self.hir.types.view(ty) else { return true };
-                        !self.has_finite_key_type(args) || self.has_junk(ty, open)
-                    }
-                    TypeDefKind::Constant { .. }
-                    | TypeDefKind::Parameter { .. }
-                    | TypeDefKind::Unread => false,
+            View::Con(Con::Named(id, _), args) => match &self.hir[*id].kind {
+                TypeDefKind::Constant { library: Some(LibraryType::Map), .. } => {
+                    !self.has_finite_key_type(args)
                 }
-            }
+                TypeDefKind::Set { implementation } | TypeDefKind::Map { implementation } => {
+                    match self.hir.types.view(implementation.ty) {
+                        View::Con(_, args) => !self.has_finite_key_type(args),
+                        View::Var | View::Generic(_) => true,
+                    }
+                }
+                _ => false,
+            },
             _ => false,
         })
     }

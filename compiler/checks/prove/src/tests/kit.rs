@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use crate::{Program, Solver};
+use evc_solver::{Program, Solver};
 
 /// A solver; `None` if there is none and the test may be skipped.
 #[expect(clippy::disallowed_methods, reason = "a deadline is a time of the clock")]

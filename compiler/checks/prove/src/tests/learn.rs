@@ -1,10 +1,11 @@
 //! Learned proofs: true claims get one that the ordinary check accepts, and false claims get none.
 
 use evc_driver::{LoadError, Loader};
+use evc_solver::{Control, ProveError, Solver, Task, Verdict};
 use evc_spec::Analysis;
 
 use super::kit::{root, solver};
-use crate::{Control, ProveError, Solver, Task, Verdict, learn, prove};
+use crate::{learn, prove};
 
 const RING: &str = "examples/ring-automaton/automaton.evml";
 const COMMIT: &str = "tests/specs/two_phase_commit.evml";

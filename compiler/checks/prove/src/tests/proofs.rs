@@ -2,11 +2,11 @@
 
 use std::fmt::Write;
 
+use evc_solver::{Judgement, Verdict};
 use expect_test::expect;
 
 use super::kit::solver;
 use super::texts::Texts;
-use crate::{Judgement, Verdict};
 
 /// The properties of one class that need no proof text.
 const LOCAL: [(&str, &str); 7] = [

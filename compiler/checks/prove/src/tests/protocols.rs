@@ -2,9 +2,10 @@
 
 use std::ops::Range;
 
+use evc_solver::Verdict;
+
 use super::kit::solver;
 use super::texts::Texts;
-use crate::Verdict;
 
 const TWO_THIRDS: &str = "examples/two-thirds/two-thirds";
 const PAXOS: &str = "examples/paxos/paxos";

@@ -1,10 +1,10 @@
 //! The liveness properties that a ranking proves, and those that it has to refuse.
 
+use evc_solver::Verdict;
 use expect_test::expect;
 
 use super::kit::solver;
 use super::texts::Texts;
-use crate::Verdict;
 
 const ELECTION: &str = "examples/ring-automaton/election";
 

@@ -11,10 +11,11 @@ use std::collections::BTreeMap;
 use evc_driver::{Analysis, Disk, Memory};
 use evc_ir::{Binary, ExprKind, Stmt, StmtKind, System, visit};
 use evc_runtime::rng::Rng;
+use evc_solver::Solver;
 use expect_test::expect;
 
 use super::kit::{root, solver};
-use crate::{Sameness, Solver, same};
+use crate::{Sameness, same};
 
 /// The name of each specification in its system.
 const FILE: &str = "test.evml";

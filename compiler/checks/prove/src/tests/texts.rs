@@ -3,9 +3,10 @@
 use std::fs;
 
 use evc_driver::{Analysis, Loader};
+use evc_solver::{Control, Findings, Solver, Task, Verdict};
 
 use super::kit::root;
-use crate::{Control, Findings, Solver, Task, Verdict, prove};
+use crate::prove;
 
 /// A specification with the text of its proof, if it has one.
 #[derive(Clone)]

@@ -6,7 +6,7 @@ use evc_base::{Diagnostic, Span, codes};
 use evc_hir::{DefId, Expr, ExprKind, Guarantee, Hir, IncludeId, Selection};
 use evc_ir::{FunctionId, MessageId, ParamId, System, Ty};
 use evc_lower::observe::{Observation, lower_with_functions};
-use evc_solver::{Assumption, FAIR_DELIVERY, NO_FAULTS, REFINES, Refusal, Task};
+use evc_solver::{Assumption, REFINES, Refusal, Task};
 
 use crate::claim::visibility::{Place, ProofFiles, Visibility, claim_positions};
 use crate::claim::{
@@ -438,12 +438,8 @@ fn ranking_conjecture(
     let name = proposition_name(hir, &ranking.claim);
     let is_selected = task.selected.is_empty() || task.selected.contains(&name);
     translation.has_ranking |= is_selected && claim.is_ok();
-    let names: &[&str] =
-        if faults::may_fault(&system) { &[FAIR_DELIVERY, NO_FAULTS] } else { &[FAIR_DELIVERY] };
-    let assumption = |name: &&str| Assumption::Declared {
-        name: (*name).to_owned(),
-        proposition: Expr { kind: ExprKind::Bool(true), ..ranking.claim },
-    };
+    let mut assumed_by_ranking = vec![Assumption::FairDelivery];
+    assumed_by_ranking.extend(faults::may_fault(&system).then_some(Assumption::NoFaults));
     Ok(Conjecture {
         kind: "guarantee",
         name,
@@ -452,7 +448,7 @@ fn ranking_conjecture(
         is_local: false,
         // A search checks only the guarantees of the specification.
         is_about_runs: guarantee.is_some(),
-        assumed_by_ranking: names.iter().map(assumption).collect(),
+        assumed_by_ranking,
         claim,
     })
 }

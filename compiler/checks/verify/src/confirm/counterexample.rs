@@ -271,7 +271,7 @@ impl Task<'_> {
         let mut choices = if is_shortest || is_too_long {
             choices.to_vec()
         } else {
-            evc_search::shorten_run(choices.to_vec(), violates_with_substitutes)?
+            evc_deployment::shorten_run(choices.to_vec(), violates_with_substitutes)?
         };
         for at in 0..choices.len() {
             let Choice::Duplicate(flight) = &choices[at] else { continue };

@@ -46,7 +46,7 @@ impl Refutation {
     ) -> Outcome<Finding> {
         let judge = lemmas.judge(Some(&self.lemma.name)).expect("a run has checked this lemma");
         let mut steps = 0;
-        evc_search::shorten_run(self.choices.clone(), |choices| {
+        evc_deployment::shorten_run(self.choices.clone(), |choices| {
             steps += choices.len();
             if steps > SHORTENING_STEPS || task.supervisor.is_over() {
                 return Ok(None);

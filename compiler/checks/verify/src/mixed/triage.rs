@@ -100,13 +100,14 @@ impl Worker<'_> {
         // Substitutes are tried second, because in a long run they bring back the steps that should
         // vanish together with a removed step.
         for impossible in [Impossible::Skip, Impossible::Substitute] {
-            let Ok(_) = evc_search::shorten_run::<_, Infallible>(first_phase(&best), |choices| {
-                let Some(run) = rerun(choices, impossible, &suspect.stopped) else {
-                    return Ok(None);
-                };
-                best = run;
-                Ok(Some(first_phase(&best)))
-            });
+            let Ok(_) =
+                evc_deployment::shorten_run::<_, Infallible>(first_phase(&best), |choices| {
+                    let Some(run) = rerun(choices, impossible, &suspect.stopped) else {
+                        return Ok(None);
+                    };
+                    best = run;
+                    Ok(Some(first_phase(&best)))
+                });
         }
         for node in &suspect.stopped {
             let others: Vec<_> = best.stopped.iter().copied().filter(|it| it != node).collect();

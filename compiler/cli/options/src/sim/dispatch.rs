@@ -115,7 +115,7 @@ impl<F: Frontend> Command<'_, F> {
         if let (Some(part), Some(program)) = (arguments.part, frontend.installed_program()) {
             let network = report.network.as_deref();
             let origin = Origin { deployment, arguments: program.arguments(), network };
-            frontend.print(&part.line(origin, &report.survey))?;
+            frontend.print(&part.line(origin, &[], &report.survey))?;
         }
         report.worst.as_ref().map_or(Ok(report.answer()), |worst| self.output_run(worst))
     }
@@ -140,7 +140,7 @@ impl<F: Frontend> Command<'_, F> {
             let origin = Origin { deployment, arguments: program.arguments(), network: None };
             let tally = MixedTally::of(&report.search, report.answer());
             let texts = report.search.additional_input_texts(&frontend.files())?;
-            frontend.print(&part.line_with_texts(origin, &texts, &tally))?;
+            frontend.print(&part.line(origin, &texts, &tally))?;
         }
         Ok(report.answer())
     }

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use evc_api::discovery::{self, Pair};
 use evc_api::parts::{MixedTally, Origin};
-use evc_api::verify::{self, Case, Selection, Settings, Tally, VacuousClaims};
+use evc_api::verify::{self, Case, Settings, Tally, VacuousClaims};
 use evc_api::{
     Answer, Chart, ChartFormat, Deployment, Files, Host, LeftOut, Omission, OmissionKind, Result,
     Trace,
@@ -50,7 +50,7 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     let configurations = requests.iter().map(|request| &request.pair.configuration);
     let runs_scenarios = arguments.config.is_none() && frontend.files().is_folder(&arguments.path);
     let mut results = Results::default();
-    for (at, Request { pair, overrides, settings, selection }) in requests.iter().enumerate() {
+    for (at, Request { pair, overrides, settings }) in requests.iter().enumerate() {
         let Pair { specification, configuration } = pair;
         let name = file_name(configuration);
         command.print_heading(&name, &results)?;
@@ -64,26 +64,25 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
             program.check_outputs(&inputs, &arguments.output_paths())?;
         }
         let deployment = &configure(&specification, configuration, frontend)?;
-        results.is_suite |=
-            selection.has_expectations && !deployment.configuration.suite.is_empty();
+        results.is_suite |= settings.has_expectations && !deployment.configuration.suite.is_empty();
         let unsearched = configurations.clone().skip(at + 1);
         let unsearched: Vec<String> = unsearched.map(|path| path.display().to_string()).collect();
         command.writes_runs = results.worst_answer() != Answer::No;
         let mut scenarios = Vec::new();
         let reason_to_skip = if !arguments.follow.is_empty() {
             "scenarios do not run with `--follow`"
-        } else if !selection.has_expectations {
+        } else if !settings.has_expectations {
             "scenarios do not run with `--part`, `--reach` or `--agree`"
         } else if runs_scenarios {
-            scenarios = selection.scenarios(deployment, settings);
+            scenarios = settings.scenarios(deployment);
             "`--only` selects no claim that is checked there"
         } else {
             "scenarios run only when evc verifies a folder without `--config`"
         };
         command.above_verdict = skipped_scenarios(deployment, &scenarios, reason_to_skip);
-        for (number, selection) in [selection].into_iter().chain(&scenarios).enumerate() {
+        for (number, settings) in [settings].into_iter().chain(&scenarios).enumerate() {
             let mut name = name.clone();
-            if let Some(scenario) = selection.scenario() {
+            if let Some(scenario) = settings.scenario() {
                 name += &format!(", scenario {scenario}");
                 command.print_heading(&name, &results)?;
             }
@@ -95,8 +94,7 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
             }
             command.is_alone = is_last && results.is_empty();
             command.may_pass = is_last && results.worst_answer() == Answer::Yes;
-            let answer =
-                command.verify_one(deployment, settings, selection, &unsearched, &results)?;
+            let answer = command.verify_one(deployment, settings, &unsearched, &results)?;
             results.add(name, answer);
             command.writes_runs = false;
             command.above_verdict = LeftOut::default();
@@ -123,7 +121,7 @@ fn skipped_files(
     for Pair { configuration, .. } in pairs {
         if requests.iter().all(|request| request.pair.configuration != *configuration) {
             let name = file_name(configuration);
-            let reason = Selection::OTHERS_SELECTED;
+            let reason = verify::OTHERS_SELECTED;
             left_out.add(Omission::named(OmissionKind::Configuration, [name], reason).accepted());
         }
     }
@@ -132,7 +130,7 @@ fn skipped_files(
 
 /// Lists the scenarios of `deployment` that are not in `running` as left out, for the given
 /// `reason`.
-fn skipped_scenarios(deployment: &Deployment, running: &[Selection], reason: &str) -> LeftOut {
+fn skipped_scenarios(deployment: &Deployment, running: &[Settings<'_>], reason: &str) -> LeftOut {
     let all = deployment.configuration.suite.scenarios.iter().map(|scenario| &*scenario.name);
     let skipped = all.filter(|name| running.iter().all(|it| it.scenario() != Some(name)));
     let mut left_out = LeftOut::default();
@@ -180,14 +178,13 @@ impl<F: Frontend> Command<'_, F> {
     fn verify_one(
         &mut self,
         deployment: &Deployment,
-        settings: &Settings,
-        selection: &Selection,
+        settings: &Settings<'_>,
         unsearched: &[String],
         results: &Results,
     ) -> Result<Answer> {
         let Self { arguments, frontend, .. } = *self;
         let Some(program) = frontend.installed_program() else {
-            return self.run_searches(deployment, settings, selection, frontend);
+            return self.run_searches(deployment, settings, frontend);
         };
         let unsearched = unsearched.to_vec();
         let host = program.search_host(SearchOptions {
@@ -199,7 +196,7 @@ impl<F: Frontend> Command<'_, F> {
         if arguments.agree {
             self.compare_engines(deployment, &*host)
         } else {
-            self.run_searches(deployment, settings, selection, &*host)
+            self.run_searches(deployment, settings, &*host)
         }
     }
 
@@ -207,16 +204,14 @@ impl<F: Frontend> Command<'_, F> {
     fn run_searches(
         &mut self,
         deployment: &Deployment,
-        settings: &Settings,
-        selection: &Selection,
+        settings: &Settings<'_>,
         host: &dyn Host,
     ) -> Result<Answer> {
         let Self { arguments, frontend, .. } = *self;
-        let show = |case: &Case| self.output_case(case);
-        let mut report = match &arguments.follow[..] {
-            [] => verify::verify_selected(deployment, settings, selection, host, show)?,
-            trace => verify::follow(deployment, settings, selection, trace, host, show)?,
-        };
+        let output_case = |case: &Case| self.output_case(case);
+        let mut settings = settings.clone();
+        settings.on_case = Some(&output_case);
+        let mut report = verify::verify(deployment, &settings, host)?;
         report.leave_out(&self.above_verdict);
         self.vacuous.record(report.cases());
         let answer = report.answer();
@@ -241,13 +236,9 @@ impl<F: Frontend> Command<'_, F> {
                 texts.push(frontend.files().text(path)?);
             }
             frontend.print(&if report.last().scope.bounds.mixing.is_alone() {
-                part.line_with_texts(origin, &texts, &MixedTally::of(&report, report.answer()))
+                part.line(origin, &texts, &MixedTally::of(&report, report.answer()))
             } else {
-                part.line_with_texts(
-                    origin,
-                    &texts,
-                    &Tally::of(&report, arguments.effective_seed()),
-                )
+                part.line(origin, &texts, &Tally::of(&report, arguments.effective_seed()))
             })?;
         }
         Ok(answer)

@@ -5,7 +5,7 @@
 //! first reports the error.
 
 use evc_api::discovery::Pair;
-use evc_api::verify::{Question, Selection, Settings};
+use evc_api::verify::{Question, Settings};
 use evc_api::{Result, Specification};
 
 use super::Arguments;
@@ -16,8 +16,7 @@ use crate::overrides::Overrides;
 pub struct Request<'a> {
     pub pair: &'a Pair,
     pub overrides: Overrides,
-    pub settings: Settings,
-    pub selection: Selection,
+    pub settings: Settings<'static>,
 }
 
 /// Builds a request for each of `pairs`, in order, with the options that apply to it. Omits a pair
@@ -31,7 +30,6 @@ pub fn build_requests<'a>(
         pair,
         overrides: arguments.overrides.clone(),
         settings: arguments.to_settings(),
-        selection: arguments.claim_selection(),
     };
     let mut requests: Vec<Request<'_>> = pairs.iter().map(request).collect();
     if pairs.array_windows().all(|[a, b]| a.specification == b.specification) {
@@ -82,21 +80,21 @@ fn assign_claims(requests: &mut Vec<Request<'_>>, frontend: &impl Frontend) -> R
         .map(|reference| reference.claims().into_iter().map(|it| reference.name(it)).collect())
         .collect();
     let is_unknown = |name: &str| references.iter().all(|it| it.claim(name).is_err());
-    let has_only = requests.iter().any(|request| !request.selection.only.is_empty());
+    let has_only = requests.iter().any(|request| !request.settings.only.is_empty());
     for ((request, own), own_claims) in requests.iter_mut().zip(&references).zip(&claimed) {
         let is_defined = |name: &String| own.claim(name).is_ok() || is_unknown(name);
         // Another specification may use the name of a claim for a mere helper of the type `Bool`.
-        request.selection.only.retain(|name| {
+        request.settings.only.retain(|name| {
             let is_claimed = claimed.iter().any(|names| names.contains(name));
             if is_claimed { own_claims.contains(name) } else { is_defined(name) }
         });
         if let Question::Claims(checked) = &mut request.settings.question {
             checked.retain(is_defined);
-            if has_only && request.selection.only.is_empty() {
-                request.selection.only = std::mem::take(checked);
+            if has_only && request.settings.only.is_empty() {
+                request.settings.only = std::mem::take(checked);
             }
         }
     }
-    requests.retain(|request| !has_only || !request.selection.only.is_empty());
+    requests.retain(|request| !has_only || !request.settings.only.is_empty());
     Ok(())
 }

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use evc_api::Disk;
 use evc_api::discovery::{self, Pair};
-use evc_clients::{Language, Messages, NamedRecord, is_tagged_client};
+use evc_clients::{Language, Messages, NamedRecord};
 use evc_ir::Direction;
 use evc_options::Overrides;
 use evc_runtime::upgrade::Table;
@@ -42,13 +42,6 @@ pub fn generate_client(
             ty.field_names().expect("it is a record").iter().map(SmolStr::as_str).collect();
         NamedRecord { name, fields }
     });
-    // Keep the style of an existing file, because the programs that import it rely on its names and
-    // its classes for options.
-    let old = out.and_then(|out| std::fs::read_to_string(out).ok());
-    let language = match language {
-        Language::Python if old.is_some_and(|old| is_tagged_client(&old)) => Language::TaggedPython,
-        language => language,
-    };
     Ok(language.generate_client(&Messages {
         name: &session.system.name,
         inputs: &declared(Direction::Input),

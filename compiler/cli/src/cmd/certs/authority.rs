@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use evc_net::tls::{Certificate, Time};
+use evc_runtime::digest::hexadecimal;
 use rcgen::{
     BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
     KeyUsagePurpose, PublicKeyData, date_time_ymd,
@@ -136,7 +137,7 @@ fn self_signed_pem(pair: &KeyPair, end: Time) -> Outcome<String> {
 /// from the key, so that the authorities of two clusters have different names.
 fn authority_params(pair: &KeyPair) -> CertificateParams {
     let mut params = CertificateParams::default();
-    let print: String = pair.der_bytes().iter().rev().take(8).map(|b| format!("{b:02x}")).collect();
+    let print = hexadecimal(&Vec::from_iter(pair.der_bytes().iter().rev().take(8).copied()));
     params.distinguished_name = rcgen::DistinguishedName::new();
     params.distinguished_name.push(DnType::CommonName, format!("evc cluster {print}"));
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));

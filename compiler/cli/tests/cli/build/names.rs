@@ -1,4 +1,4 @@
-//! A declared type gets its name in Rust, unless a module that exists has given it another one.
+//! A declared type gets its name in Rust, whatever else wants that name.
 
 use std::fs;
 
@@ -20,14 +20,6 @@ process Controller = \slf. 0
 main Controller
 ";
 
-/// The declarations of the types in the module that version 0.1.2 has written for that text.
-const RELEASED: &str = "\
-pub enum Stop2 {
-pub struct Move { pub client: Loc, pub shard: i64 }
-pub struct Stop { pub how: Stop2 }
-pub struct Move2 { pub shard: i64, pub epoch: i64 }
-";
-
 fn declarations(module: &str) -> String {
     let is_public = |line: &&str| line.starts_with("pub ");
     let is_concerned = |line: &&str| line.contains(" Move") || line.contains(" Stop");
@@ -35,35 +27,18 @@ fn declarations(module: &str) -> String {
 }
 
 #[test]
-fn a_declared_type_has_its_name_in_a_new_module() {
+fn a_declared_type_has_its_name() {
     let home = &folder("declared names");
     file(home, "moves.evml", MOVES);
     let printed = run_in(home, &["build", "moves.evml", "--emit", "rust"]);
-    assert!(!printed.err.contains("in Rust"), "{}", printed.err);
     expect![[r#"
         pub enum Stop {
         pub struct MoveBody { pub client: Loc, pub shard: i64 }
         pub struct StopBody { pub how: Stop }
         pub struct Move { pub shard: i64, pub epoch: i64 }
-        pub use self::Move as Move2;
-        pub use self::Stop as Stop2;
     "#]]
     .assert_eq(&declarations(&printed.out));
-    for _ in 0..2 {
-        run_in(home, &["build", "moves.evml", "--emit", "rust", "--out", "spec.rs"]);
-        assert_eq!(fs::read_to_string(home.join("spec.rs")).expect("it is written"), printed.out);
-    }
-}
-
-#[test]
-fn a_released_module_keeps_its_names() {
-    let home = &folder("released names");
-    file(home, "moves.evml", MOVES);
-    let module = file(home, "spec.rs", RELEASED);
-    for _ in 0..2 {
-        let built = run_in(home, &["build", "moves.evml", "--emit", "rust", "--out", "spec.rs"]);
-        assert_eq!(declarations(&fs::read_to_string(&module).expect("it is written")), RELEASED);
-        assert!(built.err.contains("warning: the type `Move` is `Move2` in Rust"), "{}", built.err);
-        assert!(built.err.contains("warning: the type `Stop` is `Stop2` in Rust"), "{}", built.err);
-    }
+    let module = file(home, "spec.rs", "// struct Move2 was here\n");
+    run_in(home, &["build", "moves.evml", "--emit", "rust", "--out", "spec.rs"]);
+    assert_eq!(fs::read_to_string(module).expect("it is written"), printed.out);
 }

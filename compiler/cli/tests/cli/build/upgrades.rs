@@ -1,4 +1,5 @@
-//! After an upgrade of evc, cargo generates the module of a project again.
+//! After an upgrade of evc, cargo generates the module of a project again, and one command renews
+//! its runtime.
 //!
 //! Each evc is a script that starts this one, and then adds its own name to the module.
 
@@ -77,4 +78,39 @@ fn only_the_script_of_a_project_gets_instructions_for_cargo() {
     // Cargo runs this script after each change in the package.
     file(project, "build.rs", "fn main() {}\n");
     assert_eq!(in_script(), "");
+}
+
+#[test]
+fn a_project_with_another_runtime_gets_no_module_until_it_is_renewed() {
+    let home = &folder("renewed runtime");
+    assert_eq!(run_in(home, &["new", "hello"]).status, Some(0));
+    let project = &home.join("hello");
+    let read = |path: &str| fs::read_to_string(project.join(path)).expect("it is there");
+    let generate =
+        || run_in(project, &["build", "hello.evml", "--emit", "rust", "--out", "src/spec.rs"]);
+    let module = read("src/spec.rs");
+    file(project, "runtime/net/src/lib.rs", &read("runtime/net/src/lib.rs").replace('\n', "\r\n"));
+    assert_eq!(generate().status, Some(0));
+
+    let manifest = read("Cargo.toml") + "rand = \"0.9\"\n";
+    file(project, "Cargo.toml", &manifest);
+    file(project, "src/spec.rs", "// old\n");
+    let gone = file(project, "runtime/net/src/gone.rs", "");
+    let notes = file(project, "runtime/net/src/notes.txt", "");
+    let list = project.join("runtime/core/src/list.rs");
+    for damage in [|path| fs::write(path, "// other\n"), |path| fs::remove_file(path)] {
+        damage(&list).expect("it is ours");
+        let refused = generate();
+        assert_eq!((refused.status, read("src/spec.rs").as_str()), (Some(2), "// old\n"));
+        assert!(refused.err.contains("`runtime/core/src/list.rs` differs"), "{}", refused.err);
+        assert!(refused.err.contains("run `evc new --renew .` in `"), "{}", refused.err);
+    }
+    assert_eq!(run_in(project, &["new", "--renew", "."]).status, Some(0));
+    assert_eq!(generate().status, Some(0));
+    assert_eq!((read("src/spec.rs"), read("Cargo.toml")), (module, manifest));
+    assert!(!Path::new(&gone).exists() && Path::new(&notes).exists());
+
+    let refused = run_in(home, &["new", "--renew", "."]);
+    assert!(refused.err.contains("`.` has no copy of evc's runtime"), "{}", refused.err);
+    assert!(refused.status == Some(2) && !home.join("runtime").exists());
 }

@@ -13,7 +13,7 @@ mod run;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use evc_api::history::{Object, Settings, check_with};
+use evc_api::history::{self, Object, Settings};
 use evc_api::{Answer, Memory};
 use evc_runtime::rng::Rng;
 
@@ -33,7 +33,7 @@ fn compare(seed: u64, object: Object, clients: u64, calls: usize) -> Option<Answ
     settings.has_keys_in_values = written.has_keys_in_values;
     settings.initial = written.initial;
     let files = Memory::from_iter([("history", &*written.text)]);
-    let report = check_with(&files, object, Path::new("history"), &settings);
+    let report = history::check(&files, object, Path::new("history"), &settings);
     let answer = report.as_ref().ok().map(|report| report.answer());
     let blames_nil = report.as_ref().ok().map(|it| it.json().contains("only_reads_of_nil"));
     assert_ne!(blames_nil, Some(!run.has_wrong_nil), "seed {seed}\n{}", written.text);

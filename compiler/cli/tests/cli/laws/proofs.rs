@@ -11,9 +11,10 @@ use std::path::Path;
 use evc_api::{Deployment, Disk, Plain, Specification, Trace, sim, simulate};
 use evc_driver::Analysis;
 use evc_hir::DefId;
-use evc_prove::{Assumption, Control, Findings, Judgement, Program, Solver, Task, prove};
+use evc_prove::prove;
 use evc_reference::{Claim, Reference, Run, Vacuity, Verdict};
 use evc_runtime::rng::Rng;
+use evc_solver::{Assumption, Control, Findings, Judgement, Program, Solver, Task};
 
 use super::campaign;
 use crate::solver::has_solver;
@@ -109,7 +110,7 @@ impl Simulation<'_> {
     /// Checks the proved claims whose assumptions the run meets.
     fn check(&self, findings: &Findings, tally: &mut Tally) -> Result<(), String> {
         for (index, judgement) in findings.judgements.iter().enumerate() {
-            if !matches!(judgement.verdict, evc_prove::Verdict::Proved) {
+            if !matches!(judgement.verdict, evc_solver::Verdict::Proved) {
                 continue;
             }
             if !findings.assumed_by(index).iter().all(|assumption| self.meets(assumption)) {

@@ -7,9 +7,9 @@ use std::path::Path;
 
 use evc_api::{Disk, Plain, Specification, verify};
 use evc_options::verify::Arguments;
-use evc_prove::{Assumption, NO_FAULTS, Verdict};
 use evc_random::{Placement, Relays, relays};
 use evc_runtime::rng::Rng;
+use evc_solver::{Assumption, Verdict};
 use evc_verify::Status;
 
 use super::arguments::parse;
@@ -55,7 +55,7 @@ fn check(seed: u64, folder: &Path, tally: &mut Tally) -> Result<(), String> {
     }
     tally.proved += 1;
     tally.unaided += u64::from(!has_lemmas);
-    let assumes_no_faults = claim.assumed.iter().any(|name| name == NO_FAULTS);
+    let assumes_no_faults = claim.lists(&Assumption::NoFaults);
     let needs_nodes = findings.assumed.iter().any(|it| matches!(it, Assumption::InternalToNodes));
     let specification = Specification::load(Disk, &path).expect("the prover has read it");
     let arguments: Arguments = parse(["verify", &path].into_iter().chain(OPTIONS));

@@ -119,7 +119,6 @@ guarantee unsigned unseen\n";
         assert!(order.proof().is_some(), "twins have the same digest");
         let lie = schema.message(&Header::new(["order"]), &Value::Signed(order)).unwrap();
         let hello = Hello {
-            version: handshake::version(true),
             fingerprint: schema.fingerprint(),
             from: user,
             to: boss,

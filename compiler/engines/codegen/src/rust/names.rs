@@ -148,16 +148,12 @@ pub struct Names {
     pub machines: Vec<MachineNames>,
     /// The type of the undo log.
     pub undo: Ident,
-    /// The type with which the undo log stores the old entries of a map.
-    pub old_entries: Ident,
     /// Whether a type of the specification has the name of the runtime's `Set`.
     pub hides_set: bool,
     /// The type that has the functions as methods.
     pub spec: Ident,
     /// The type that has the procedures as methods.
     pub event: Ident,
-    /// The names of all types.
-    pub types: Set,
 }
 
 /// The Rust name of a type abbreviation.
@@ -184,7 +180,9 @@ impl RecordNames {
     }
 
     /// Names a record after its declaration, after a variable that holds it, or after its fields.
-    fn new(system: &System, ty: &Ty, types: &mut Set) -> Self {
+    /// The names in `declared` belong to other types: beside `type Move`, the body of the message
+    /// `move` is `MoveBody`.
+    fn new(system: &System, ty: &Ty, types: &mut Set, declared: &[Ident]) -> Self {
         let labels = ty.field_names().expect("it is a record");
         let mut vars = system.machines.iter().flat_map(|machine| &machine.vars);
         let held = || vars.find(|var| var.ty == *ty).map(|var| &var.name);
@@ -195,6 +193,8 @@ impl RecordNames {
         // A machine keeps its name.
         let is_machine = system.machines.iter().any(|machine| machine.name == name);
         let name = if is_machine { format!("{name}_state") } else { name };
+        let is_declared = declared.contains(&Set::default().claim_camel_case(&name));
+        let name = if is_declared { format!("{name}_body") } else { name };
         let mut fields = Set::new(&[]);
         let fields = labels.iter().map(|field| fields.claim_snake_case(field)).collect();
         Self { ty: types.claim_camel_case(&name), fields }
@@ -253,9 +253,25 @@ impl Names {
         let messages = system.messages.iter();
         let variants = messages.map(|m| variants.claim_variant_name(&m.name, &m.ty)).collect();
         let methods = system.messages.iter().map(|m| members.claim_method_name(&m.name)).collect();
-        let records =
-            usual.needed_records().map(|ty| (ty.clone(), RecordNames::new(system, ty, &mut types)));
-        let mut records: BTreeMap<_, _> = records.collect();
+        // The types that the specification declares choose their names first.
+        let mut records = BTreeMap::new();
+        for ty in usual.needed_records().filter(|ty| is_declared_record(original, ty)) {
+            records.insert(ty.clone(), RecordNames::new(system, ty, &mut types, &[]));
+        }
+        let enums = system.types.iter().map(|def| {
+            let is_enum = matches!(def.kind, TypeKind::Data(_)) && usual.needs_type(&def.name);
+            is_enum.then(|| types.claim_camel_case(&def.name))
+        });
+        let enums: Vec<_> = enums.collect();
+        let declared = records.values().map(|record| &record.ty).chain(enums.iter().flatten());
+        let declared: Vec<_> = declared.cloned().collect();
+        let mut name_records = |facts: &Facts, types: &mut Set| {
+            for ty in facts.needed_records() {
+                let names = || RecordNames::new(system, ty, types, &declared);
+                records.entry(ty.clone()).or_insert_with(names);
+            }
+        };
+        name_records(usual, &mut types);
         let mut states = Vec::new();
         let mut named = |machine: &'s Machine, ty, types: &mut Set| {
             let mut members = members.clone();
@@ -279,15 +295,14 @@ impl Names {
             names.accessors = machine.vars.iter().map(accessor).collect();
             names
         };
-        // Name the state of a node first, so that its name does not depend on the specification,
-        // and then the declared types.
         let root = system.root.index();
         let node = named(&system[system.root], format_ident!("Node"), &mut types);
         let mut data: Vec<_> = system
             .types
             .iter()
-            .map(|def| {
-                let name = types.claim_camel_case(&def.name);
+            .zip(enums)
+            .map(|(def, name)| {
+                let name = name.unwrap_or_else(|| types.claim_camel_case(&def.name));
                 let TypeKind::Data(constructors) = &def.kind else { return (name, Vec::new()) };
                 let mut variants = Set::new(&["Self"]);
                 let constructors = constructors.iter();
@@ -304,9 +319,7 @@ impl Names {
         let others = others.into_iter().map(|(machine, ty)| named(machine, ty, &mut types));
         let mut machines: Vec<_> = others.collect();
         machines.insert(root.min(machines.len()), node);
-        for ty in facts.needed_records() {
-            records.entry(ty.clone()).or_insert_with(|| RecordNames::new(system, ty, &mut types));
-        }
+        name_records(facts, &mut types);
         // No program can refer to a type parameter by name, so `Value2` may be renamed to
         // `ValueType`.
         for (def, (name, _)) in system.types.iter().zip(&mut data) {
@@ -324,7 +337,6 @@ impl Names {
         let constants =
             system.constants.iter().map(|it| constants.claim_upper_case(&it.name)).collect();
         let undo = types.claim_camel_case_or("Undo", "UndoLog");
-        let old_entries = types.claim_camel_case("OldEntries");
         Self {
             params,
             variants,
@@ -338,11 +350,9 @@ impl Names {
             procedures,
             machines,
             undo,
-            old_entries,
             hides_set,
             spec: types.claim_camel_case_or("Spec", "Functions"),
             event: types.claim_camel_case_or("Event", "Context"),
-            types,
         }
     }
 
@@ -358,6 +368,12 @@ impl Names {
         names.reserve(taken.iter().map(|name| (*name).to_owned()));
         names
     }
+}
+
+/// Returns whether the record `ty` has its name from a declaration `type Name = {…}`.
+fn is_declared_record(system: &System, ty: &Ty) -> bool {
+    let name = system.records.get(ty);
+    system.aliases.iter().any(|alias| alias.ty == *ty && Some(&alias.name) == name)
 }
 
 /// Chooses Rust names for the abbreviations whose types occur in the system `usual`. Records and
@@ -535,7 +551,7 @@ impl Set {
     }
 
     /// Claims a unique name for a variant whose argument has the type `ty`. A variant without an
-    /// argument avoids the names of the runtime's types, as it does in released modules.
+    /// argument avoids the names of the runtime's types.
     pub fn claim_variant_name(&mut self, name: &str, ty: &Ty) -> Ident {
         if *ty == Ty::Unit {
             self.claim_non_runtime_name(name)

@@ -7,7 +7,6 @@
 pub(crate) mod changes;
 pub(crate) mod copies;
 mod lvalue;
-mod old_entries;
 pub(crate) mod parts;
 mod procedures;
 pub(crate) mod rollback;

@@ -1,6 +1,7 @@
 //! Messages from outside: headers, bodies and encodings.
 
 use evc_ir::Ty;
+use evc_runtime::typed_wire::TypedWire;
 use evc_runtime::value::Msg;
 use evc_runtime::wire::{Reader, WireError};
 use evc_runtime::{Bag, Datum, Header, Loc, Schema, SchemaError, Sum, Tok, Value};
@@ -139,7 +140,7 @@ proptest! {
         let types = Types::default();
         prop_assert!(types.has_type(&value, &ty));
         let mut bytes = Vec::new();
-        types.encode(&value, &ty, &mut bytes);
+        types.encode(&value, &ty, &mut bytes).unwrap();
         let mut reader = Reader::new(&bytes);
         prop_assert_eq!(types.decode(&ty, &mut reader), Ok(value));
         prop_assert_eq!(reader.finish(), Ok(()));
@@ -186,7 +187,7 @@ proptest! {
         datum.encode(&mut expected);
         let mut got = Vec::new();
         let types = Types::default();
-        types.encode(&datum.to_value(), &ty, &mut got);
+        types.encode(&datum.to_value(), &ty, &mut got).unwrap();
         prop_assert_eq!(&got, &expected);
         prop_assert_eq!(types.decode(&ty, &mut Reader::new(&got)), Ok(datum.to_value()));
     }

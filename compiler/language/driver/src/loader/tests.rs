@@ -2,7 +2,7 @@
 
 use std::io::{Read, repeat};
 
-use super::{Disk, Loader, Memory, decode_file, read_source};
+use super::{Disk, Loader, MIB_MAX, Memory, read_text};
 
 #[test]
 fn texts_in_memory() {
@@ -24,7 +24,7 @@ fn files() {
 
 #[test]
 fn bytes_that_are_no_text() {
-    let error = decode_file("a", Ok(b"let \xff".to_vec())).unwrap_err();
+    let error = read_text("a", Ok(&b"let \xff"[..]), 9).unwrap_err();
     let wanted =
         "cannot read `a`: byte 0xFF in line 1, column 5 is not UTF-8; save the file as UTF-8";
     assert_eq!(error.to_string(), wanted);
@@ -33,8 +33,8 @@ fn bytes_that_are_no_text() {
 
 #[test]
 fn texts_that_are_too_large() {
-    let read = |length| read_source("a", Ok(repeat(b' ').take(length)));
-    assert_eq!(read(16 << 20).unwrap().text.len(), 16 << 20);
+    let read = |length| read_text("a", Ok(repeat(b' ').take(length)), MIB_MAX << 20);
+    assert_eq!(read(16 << 20).unwrap().len(), 16 << 20);
     let error = read((16 << 20) + 1).unwrap_err();
     assert_eq!(error.to_string(), "`a` is too large: a source file may have at most 16 MiB");
 }

@@ -167,7 +167,7 @@ fn a_snapshot_repeats_the_analysis() {
 fn an_error_has_its_place_in_the_rust_file() {
     for rust in [
         "/* é */ event_class! {\n\t let a =   (tok!(\"é\"),  wrong);; }",
-        "\u{feff}event_class! {\r\n  /// One\r\n  /** two\r\n */ let a = -1 + wrong;;\r\n}",
+        "event_class! {\r\n  /// One\r\n  /** two\r\n */ let a = -1 + wrong;;\r\n}",
         "event_class!(r#\"let a = \"é\"\n  ;; let b = wrong ;;\"#);",
         "event_class!(\"let a = \\\"\\u{e9}\\\" ;;\\n let b = \\\n   wrong ;;\");",
     ] {

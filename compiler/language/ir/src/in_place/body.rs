@@ -15,33 +15,19 @@ use crate::system::{Edit, InPlace, Local, LocalId, Procedure, Save, Stmt, StmtKi
 use crate::ty::Ty;
 use crate::visit;
 
-/// Which kinds of place and edit the transformed code may use. An older runtime lacks the methods
-/// for some of them.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Reach {
-    /// Allows only the payloads of data types, which need no support from the runtime.
-    DataTypes,
-    /// Also allows the payloads of disjoint unions and the entries of maps. An updated entry keeps
-    /// its old key.
-    Entries,
-    /// Also allows replacing the key of an entry, sublists, and edits of bags.
-    All,
-}
-
 /// The system that is being transformed, with the procedures that have been generated for it so
 /// far.
 pub(super) struct Program<'s> {
     pub system: &'s System,
     pub summaries: &'s Summaries,
-    pub reach: Reach,
     pub recursion: Recursion,
     pub procedures: Vec<Procedure>,
 }
 
 impl<'s> Program<'s> {
-    pub fn new(system: &'s System, summaries: &'s Summaries, reach: Reach) -> Self {
+    pub fn new(system: &'s System, summaries: &'s Summaries) -> Self {
         let recursion = Recursion::analyse(&system.functions);
-        Self { system, summaries, reach, recursion, procedures: Vec::new() }
+        Self { system, summaries, recursion, procedures: Vec::new() }
     }
 }
 
@@ -140,9 +126,6 @@ impl<'e> Edited<'e> {
     pub fn from_value(program: &Program<'_>, value: &'e Expr) -> Option<Self> {
         let system = program.system;
         let is_bag = matches!(value.ty, Ty::Bag(_));
-        if is_bag && program.reach < Reach::All {
-            return None;
-        }
         // The library adds to a bag as in `(bag-elements old ++ more)/~`.
         let changed = if is_bag { value.without_conversions() } else { value };
         let edit = match (&changed.kind, &value.ty) {

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use super::body::{Program, Reach, as_assignment, assignment_stmt, write_stmt};
+use super::body::{Program, as_assignment, assignment_stmt, write_stmt};
 use crate::expr::{Expr, ExprKind, Pat};
 use crate::lookup::{Lookup, payload_bindings};
 use crate::place::{Place, Projection, Selector};
@@ -18,12 +18,10 @@ impl Program<'_> {
     /// Returns whether a payload or entry of type `part`, inside a value of type `whole`, can be
     /// updated in place and is large enough to be worth it.
     pub fn can_update_part_in_place(&self, whole: &Ty, part: &Ty) -> bool {
-        let is_possible = match whole {
-            // A recursive function would need a procedure for each depth.
-            Ty::Named(_) => !self.system.any_nested_type(part, &mut |inner| inner == whole),
-            _ => self.reach >= Reach::Entries,
-        };
-        is_possible && !part.is_plain()
+        // A recursive function would need a procedure for each depth.
+        let is_recursive = matches!(whole, Ty::Named(_))
+            && self.system.any_nested_type(part, &mut |inner| inner == whole);
+        !is_recursive && !part.is_plain()
     }
 
     /// Returns whether `key` can be evaluated again in each write to a map entry: it cannot fail,
@@ -69,9 +67,6 @@ pub(super) fn find_views(program: &Program<'_>, block: &[Stmt]) -> BTreeMap<Loca
 /// that the narrowing stands for replaces it too. That only matters for a key with a type
 /// parameter, which may hold a bag.
 pub(super) fn add_key_replacements(program: &Program<'_>, block: &mut Vec<Stmt>) {
-    if program.reach != Reach::All {
-        return;
-    }
     for mut stmt in std::mem::take(block) {
         for inner in visit::blocks_mut(&mut stmt) {
             add_key_replacements(program, inner);

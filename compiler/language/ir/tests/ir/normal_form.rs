@@ -1,7 +1,6 @@
 //! The validator of the normal form refuses each mistake that moving definitions can make. A
 //! mistake is a second text, whose code takes the place of the normal form.
 
-use evc_ir::in_place::Reach;
 use evc_ir::{System, validated, verify};
 use evc_lower::Passes;
 
@@ -20,7 +19,7 @@ fn system(body: &str, inline: bool) -> System {
 fn check_refused(right: &str, wrong: &str) {
     for inline in [false, true] {
         let original = system(right, inline);
-        let normal = validated::normalised(original.clone(), Reach::All);
+        let normal = validated::normalised(original.clone());
         assert_eq!(verify::check_normal_form(&original, &normal), Ok(()));
         let violations = verify::check_normal_form(&original, &system(wrong, inline)).unwrap_err();
         assert!(violations[0].rule.contains("not those of the text"), "{violations:?}");

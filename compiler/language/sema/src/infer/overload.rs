@@ -243,7 +243,7 @@ impl Infer {
     /// the constant is declared for.
     fn overload_mismatch_reason(&self, pending: &Use) -> Reason {
         let declared = self.overloads.declared.get(pending.overloaded)?;
-        let choices = problems::join_with_or(&self.format_alternatives(pending));
+        let choices = problems::quoted_alternatives(&self.format_alternatives(pending));
         Some((declared.constant.span, format!("declared for {choices}").into()))
     }
 

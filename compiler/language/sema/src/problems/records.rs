@@ -4,7 +4,7 @@ use evc_base::{Diagnostic, Span, codes, quoted_list};
 use evc_syntax::ast::Name;
 use smol_str::SmolStr;
 
-use super::join_with_or;
+use super::quoted_alternatives;
 
 /// Builds the error for a field that the type `record` does not have.
 pub fn unknown_field(
@@ -83,7 +83,7 @@ pub fn undetermined_record_type(span: Span, field: &str, having: &[String]) -> D
     let first = having.first().map_or("R", String::as_str);
     let note = match having {
         [_] => format!("`{first}` has the field `{field}`, but lacks another field that is used"),
-        _ => format!("the field `{field}` may belong to {}", join_with_or(having)),
+        _ => format!("the field `{field}` may belong to {}", quoted_alternatives(having)),
     };
     Diagnostic::error(codes::UNSOLVED_TYPE, span, "the type of this record is not known")
         .here("nothing in its declaration says which record it is")

@@ -151,7 +151,7 @@ pub fn overloading_unused(span: Span, var: &str) -> Diagnostic {
 pub fn unresolved_overloading(span: Span, name: &str, choices: &[String]) -> Diagnostic {
     let title = format!("this use of the overloaded `{name}` is ambiguous");
     Diagnostic::error(codes::UNRESOLVED_OVERLOADING, span, title)
-        .here(format!("could be the one for {}", join_with_or(choices)))
+        .here(format!("could be the one for {}", quoted_alternatives(choices)))
         .help("annotate it or an operand with its type, as in `(x : Int)`")
 }
 
@@ -167,16 +167,12 @@ pub fn no_matching_overload(
     Diagnostic::error(codes::TYPE_MISMATCH, span, title)
         .here(format!("used with `{found}`"))
         .label(declared, "declared here")
-        .expected(join_with_or(choices), format!("`{found}`"))
+        .expected(quoted_alternatives(choices), format!("`{found}`"))
         .help("use it with one of the types it is declared for")
 }
 
 /// Formats `choices` as alternatives for a message, each in backticks: "`A`, `B` or `C`".
-pub fn join_with_or(choices: &[String]) -> String {
+pub fn quoted_alternatives(choices: &[String]) -> String {
     let quoted: Vec<_> = choices.iter().map(|choice| format!("`{choice}`")).collect();
-    match quoted.split_last() {
-        Some((last, [])) => last.clone(),
-        Some((last, rest)) => format!("{} or {last}", rest.join(", ")),
-        None => "nothing".to_owned(),
-    }
+    if quoted.is_empty() { "nothing".to_owned() } else { evc_base::join_with_or(&quoted) }
 }

@@ -2,7 +2,8 @@
 
 use std::fmt::{Error, Write};
 
-use evc_config::{Byzantine, Failures, Order, hexadecimal};
+use evc_config::node::PublicKey;
+use evc_config::{Byzantine, Failures, Order};
 use evc_hir::ty::{Con, View};
 use toml_writer::{ToTomlKey, ToTomlValue, TomlKeyBuilder, TomlStringBuilder};
 
@@ -93,7 +94,7 @@ impl Configuration {
                     out,
                     "{} = {}",
                     toml_key(&signer.name),
-                    toml_string(&hexadecimal(&signer.key))
+                    toml_string(&PublicKey::write(&signer.key))
                 )?;
             }
         }

@@ -8,7 +8,7 @@
 mod tests;
 
 use std::sync::{Arc, Mutex, MutexGuard};
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use tokio::time::Instant;
 
@@ -20,7 +20,6 @@ use super::time::LEAD;
 pub struct Clock {
     state: Arc<Mutex<State>>,
     monotonic: Arc<dyn Fn() -> Duration + Send + Sync>,
-    wall: Arc<dyn Fn() -> Duration + Send + Sync>,
 }
 
 #[derive(Default)]
@@ -41,26 +40,16 @@ fn whole_milliseconds(count: Duration) -> u64 {
 }
 
 impl Clock {
-    /// Creates a clock that advances with `monotonic`. The `wall` clock is used only for
-    /// timestamps.
-    pub fn new(
-        monotonic: impl Fn() -> Duration + Send + Sync + 'static,
-        wall: impl Fn() -> Duration + Send + Sync + 'static,
-    ) -> Self {
+    /// Creates a clock that advances with `monotonic`.
+    pub fn new(monotonic: impl Fn() -> Duration + Send + Sync + 'static) -> Self {
         let state = State { reading: monotonic(), ..State::default() };
-        Self {
-            state: Arc::new(Mutex::new(state)),
-            monotonic: Arc::new(monotonic),
-            wall: Arc::new(wall),
-        }
+        Self { state: Arc::new(Mutex::new(state)), monotonic: Arc::new(monotonic) }
     }
 
     /// Creates a clock that advances with the system's monotonic clock.
-    #[expect(clippy::disallowed_methods, reason = "old members count from their wall clocks")]
     pub fn of_machine() -> Self {
         let start = Instant::now();
-        let wall = || SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        Self::new(move || start.elapsed(), wall)
+        Self::new(move || start.elapsed())
     }
 
     /// Advances the count to the present, and returns the locked state.
@@ -78,17 +67,6 @@ impl Clock {
     pub fn count(&self) -> Option<u64> {
         let state = self.advance_and_lock();
         state.limit.map(|_| whole_milliseconds(state.count))
-    }
-
-    /// Returns the count in milliseconds for a [timestamp](super::timestamps). Unlike `count`, this
-    /// also works before the table's first report.
-    pub fn timestamp(&self) -> u64 {
-        whole_milliseconds(self.advance_and_lock().count)
-    }
-
-    /// The reading of the wall clock, in milliseconds since 1970.
-    pub fn wall(&self) -> u64 {
-        whole_milliseconds((self.wall)())
     }
 
     /// Returns whether any key had a TTL after the last script that the member applied.

@@ -39,7 +39,7 @@ pub struct Script {
     /// Requests in the form of [`put_request`](resp::put_request).
     #[serde(with = "serde_bytes")]
     pub requests: Vec<u8>,
-    /// A message that only version 0.1.1 writes and reads.
+    /// A message that only version 0.1.1 has written.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub inquiry: Option<Inquiry>,
     /// The proposer's report of its clock, which advances the table's time.
@@ -91,12 +91,6 @@ impl Machine {
     /// The index of the last script.
     pub fn index(&self) -> u64 {
         self.table.index
-    }
-
-    /// Returns whether the table's time has been advanced by timestamps, and no clock report has
-    /// been applied yet.
-    pub fn has_timestamps(&self) -> bool {
-        self.table.time.now > 0 && !self.table.time.is_counted()
     }
 
     /// Executes the read-only `script`, and returns its replies.

@@ -4,12 +4,10 @@
 //! which only scripts advance, so all members agree on which keys have expired.
 //!
 //! A snapshot has numbers of 8 bytes, big-endian: the format, the time, the removals and the number
-//! of keys; then for each key its version, its expiry or 0, the two lengths, the key and the value.
-//!
-//! Format 2 also has the length of each TTL, after the value. It ends with the number of clock
-//! counts, and for each of them the count, the length of the member's name, and the name. A table
-//! uses format 1 until its first report, because members of earlier versions may fetch its
-//! snapshots.
+//! of keys; then for each key its version, its expiry or 0, the two lengths, the key, the value,
+//! and the length of its TTL if it has one. It ends with the number of clock counts, and for each
+//! of them the count, the length of the member's name, and the name. Format 1, which is only read,
+//! lacks the lengths of TTLs and the counts.
 
 use std::io::{self, Read, Write};
 use std::num::NonZero;
@@ -308,8 +306,7 @@ fn read_u64s<const N: usize>(input: &mut dyn Read) -> io::Result<[u64; N]> {
 
 impl WriteTo for Table {
     fn write_to(self, out: &mut dyn Write) -> io::Result<()> {
-        let format = if self.time.is_counted() { FORMAT_2 } else { FORMAT_1 };
-        let head = [format, self.time.now]
+        let head = [FORMAT_2, self.time.now]
             .into_iter()
             .chain(self.removals)
             .chain([self.entries.len() as u64]);
@@ -320,18 +317,14 @@ impl WriteTo for Table {
             out.write_all(numbers.map(u64::to_be_bytes).as_flattened())?;
             out.write_all(key)?;
             out.write_all(value)?;
-            if let Some(lifetime) = lifetime
-                && format == FORMAT_2
-            {
+            if let Some(lifetime) = lifetime {
                 out.write_all(&lifetime.length.to_be_bytes())?;
             }
         }
-        if format == FORMAT_2 {
-            out.write_all(&(self.time.counts.len() as u64).to_be_bytes())?;
-            for (name, count) in &self.time.counts {
-                out.write_all([*count, name.len() as u64].map(u64::to_be_bytes).as_flattened())?;
-                out.write_all(name.as_bytes())?;
-            }
+        out.write_all(&(self.time.counts.len() as u64).to_be_bytes())?;
+        for (name, count) in &self.time.counts {
+            out.write_all([*count, name.len() as u64].map(u64::to_be_bytes).as_flattened())?;
+            out.write_all(name.as_bytes())?;
         }
         Ok(())
     }

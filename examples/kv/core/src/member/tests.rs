@@ -46,17 +46,14 @@ impl Site {
             }
             self.elapsed.fetch_add((milliseconds - passed).min(250), Ordering::Relaxed);
             for member in &self.members {
-                member.advance_time().await.unwrap();
+                member.propose_clock_report().await.unwrap();
             }
         }
     }
 
     async fn open(&self, machine: usize, start: Start) -> Member {
         let elapsed = Arc::clone(&self.elapsed);
-        let clock = Clock::new(
-            move || Duration::from_millis(elapsed.load(Ordering::Relaxed)),
-            Duration::default,
-        );
+        let clock = Clock::new(move || Duration::from_millis(elapsed.load(Ordering::Relaxed)));
         let mut settings = Settings::default();
         settings.call_timeout = LONG;
         let name = format!("s{}", machine + 1);

@@ -1,14 +1,11 @@
-//! Timestamps, by which versions 0.1.0 and 0.1.1 advance the time of a table.
+//! What the stored scripts of versions 0.1.0 and 0.1.1 have instead of clock reports.
 //!
-//! These versions do not support clock reports. So a member also uses timestamps until all members
-//! are upgraded. After its first report, a table ignores timestamps.
+//! Their timestamps advance the time of a table until its first report.
 
 use serde::{Deserialize, Serialize};
 
-use super::clock::Clock;
-
 /// A message between the clocks of version 0.1.1, which stored scripts may still contain. It has no
-/// effect on the table, and a member that sends a question carries on without an answer.
+/// effect on the table.
 #[derive(Clone, Serialize, Deserialize)]
 pub enum Inquiry {
     /// A member asks all members for their clocks.
@@ -24,11 +21,4 @@ pub enum Inquiry {
         /// Whether that member has agreed with the others on the time.
         is_agreed: bool,
     },
-}
-
-/// Returns the timestamp for a script that sets a TTL: the later of the count and the wall clock.
-/// An old member may advance the time to its wall clock at any moment, so a TTL must not begin
-/// before that.
-pub fn for_lifetime(clock: &Clock) -> u64 {
-    clock.timestamp().max(clock.wall())
 }

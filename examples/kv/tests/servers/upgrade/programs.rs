@@ -4,10 +4,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// The released version.
+/// The commit with the specification of Aneris from which the versions begin.
 const RELEASED: &str = "780aadfc";
 
-/// The messages that the program needs, and the released version lacks.
+/// The messages that the program needs, and that specification lacks.
 const MESSAGES: (&str, &str) =
     ("input swap", "input rotate : Unit\noutput behind : Int\ninput swap");
 
@@ -41,12 +41,13 @@ const BACK: &[(&str, &str)] = &[
 /// The programs, in a folder for temporary files.
 pub struct Programs {
     pub folder: PathBuf,
+    /// The released specification, in a program of today.
     pub released: PathBuf,
     /// The new version, which takes over from the released one.
     pub forward: PathBuf,
     /// The released specification, which takes over from the new one.
     pub back: PathBuf,
-    /// The new version, which takes over from that one. It has more messages than the release.
+    /// The new version, which takes over from that one.
     pub again: PathBuf,
 }
 
@@ -86,36 +87,37 @@ impl Programs {
         let sources = folder.join("released");
         check_out(RELEASED, &sources);
 
-        let old = sources.join("examples/aneris/aneris.evml");
+        let original = sources.join("examples/aneris/aneris.evml");
         let version = |name: &str, edits: &[(&str, &str)]| {
-            let text = edits.iter().fold(fs::read_to_string(&old).unwrap(), |text, (old, new)| {
-                assert!(text.contains(old), "{old}");
-                text.replace(old, new)
-            });
+            let text =
+                edits.iter().fold(fs::read_to_string(&original).unwrap(), |text, (old, new)| {
+                    assert!(text.contains(old), "{old}");
+                    text.replace(old, new)
+                });
             // Beside the folders of the specifications that it includes.
             let path = sources.join("examples").join(name).join("aneris.evml");
             fs::create_dir_all(path.parent().unwrap()).unwrap();
             fs::write(&path, text).unwrap();
             path
         };
+        let old = version("old", &[MESSAGES]);
         let new = version("forward", FORWARD);
         let back = version("back", BACK);
-        let build = |name: &str, workspace: &Path, variables: &[(&str, &PathBuf)]| {
-            let target =
-                folder.join(if variables.is_empty() { "released target" } else { "target" });
+        let build = |name: &str, variables: &[(&str, &PathBuf)]| {
+            let target = folder.join("target");
             let mut cargo = Command::new(env!("CARGO"));
             cargo
                 .args(["build", "-p", "kv", "--features", "evc-net/tls", "--target-dir"])
                 .arg(&target);
-            run(cargo.envs(variables.iter().copied()).current_dir(workspace));
+            run(cargo.envs(variables.iter().copied()).current_dir(&root));
             fs::copy(target.join("debug/kv"), folder.join(name)).unwrap();
             folder.join(name)
         };
         Self {
-            released: build("kv released", &sources, &[]),
-            forward: build("kv forward", &root, &[("KV_ANERIS", &new), ("KV_FROM", &old)]),
-            back: build("kv back", &root, &[("KV_ANERIS", &back), ("KV_FROM", &new)]),
-            again: build("kv again", &root, &[("KV_ANERIS", &new), ("KV_FROM", &back)]),
+            released: build("kv released", &[("KV_ANERIS", &old)]),
+            forward: build("kv forward", &[("KV_ANERIS", &new), ("KV_FROM", &old)]),
+            back: build("kv back", &[("KV_ANERIS", &back), ("KV_FROM", &new)]),
+            again: build("kv again", &[("KV_ANERIS", &new), ("KV_FROM", &back)]),
             folder,
         }
     }

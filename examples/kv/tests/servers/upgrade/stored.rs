@@ -21,7 +21,7 @@ use std::time::Duration;
 use evc_cluster::{Addresses, Server};
 
 /// The commit of the version that has written the data folders.
-pub const WRITER: &str = "0fb90244";
+const WRITER: &str = "0fb90244";
 
 /// A protocol, with the nodes of each server.
 pub struct Layout {
@@ -114,11 +114,6 @@ impl Stored {
         self.restart(number, program);
     }
 
-    /// Whether old and new proxies use only the replies of their own version, as with PBFT.
-    pub fn has_two_kinds_of_replies(&self) -> bool {
-        self.layout.protocol == PBFT.protocol
-    }
-
     /// What a server has logged since its start.
     pub fn log(&self, number: usize) -> String {
         self.servers[number].log().unwrap()
@@ -131,10 +126,7 @@ impl Stored {
         command.args(["--config", "cluster.toml", "--data", "data"]).args(self.options);
         command.args(["--listen", &format!("127.0.0.1:{port}")]);
         command.args(self.layout.nodes[number].iter().flat_map(|node| ["--node", node]));
-        // Earlier versions have no time limit, and no option for it.
-        if program == Path::new(env!("CARGO_BIN_EXE_kv")) {
-            command.args(["--timeout", "120000"]);
-        }
+        command.args(["--timeout", "120000"]);
         let mut server = Server::start(&number.to_string(), &command, &self.folder).unwrap();
         while TcpStream::connect(("127.0.0.1", port)).is_err() {
             assert!(server.is_running().unwrap(), "{}", server.log().unwrap());

@@ -343,10 +343,7 @@ impl File<'_> {
 /// order. Another program may have reordered the fields.
 fn parse_outcome_fields(text: &str) -> Option<Vec<(&'static str, Cow<'_, str>)>> {
     let members = json::members(text).ok()?;
-    let member = |wanted| {
-        let found = members.iter().find(|(name, _)| name == wanted);
-        found.map(|(_, value)| (wanted, Cow::Borrowed(*value)))
-    };
+    let member = |wanted| Some((wanted, Cow::Borrowed(*members.get(wanted)?)));
     member("header")?;
     let parts = ["header", "value", "signed", "sends", "halted", "fault", "offering"];
     Some(parts.into_iter().filter_map(member).collect())

@@ -7,6 +7,7 @@ use crate::header::Tok;
 use crate::record::Fields;
 use crate::rng::Rng;
 use crate::ty::{Ty, Types};
+use crate::typed_wire::TypedWire;
 use crate::value::Value;
 
 /// Two versions of a type and of the data type `T`, with the source of their randomness.

@@ -2,7 +2,7 @@
 
 use evc_runtime::Loc;
 
-use super::Answer::{self, Abstains, Agrees, Ahead, Behind, Closed, Differs, Unreachable};
+use super::Answer::{self, Abstains, Agrees, Ahead, Behind, Differs, Unreachable};
 use super::Standing::{Confirmed, Disputed, Unchecked, Undisputed};
 use super::{Dispute, Tally};
 use crate::storage::chain::Checkpoint;
@@ -28,7 +28,7 @@ fn a_start_needs_a_majority_that_has_compared_the_whole_chain_or_cannot_compare(
         ([Abstains, Unreachable], Confirmed),
         ([Abstains, Ahead], Unchecked),
         ([Agrees(4), Behind], Undisputed),
-        ([Closed, Unreachable], Undisputed),
+        ([Unreachable, Unreachable], Undisputed),
     ] {
         assert_eq!(tally(&answers).next_standing(Unchecked, false), expected, "{answers:?}");
     }
@@ -46,9 +46,9 @@ fn a_dispute_lasts_until_the_peer_agrees_or_leaves_or_a_majority_confirms() {
     for (opponent, answers, expected) in [
         ("s2", [Unreachable, Agrees(5), Agrees(4)], Disputed),
         ("s2", [Abstains, Abstains, Abstains], Disputed),
-        ("s2", [Agrees(4), Closed, Closed], Disputed),
-        ("s2", [Agrees(5), Closed, Closed], Undisputed),
-        ("removed", [Closed, Closed, Closed], Undisputed),
+        ("s2", [Agrees(4), Unreachable, Unreachable], Disputed),
+        ("s2", [Agrees(5), Unreachable, Unreachable], Undisputed),
+        ("removed", [Unreachable, Unreachable, Unreachable], Undisputed),
         ("s2", [Unreachable, Agrees(5), Agrees(5)], Confirmed),
     ] {
         let mut tally = Tally { opponents: [Loc::new(opponent)].into(), ..tally(&answers) };

@@ -11,10 +11,14 @@ use evc_runtime::{Header, Loc, Schema};
 
 use super::lines::{LINE_BYTES_MAX, Line};
 use crate::clients::value::{
-    self, Mismatch, Source, describe_json, find_location, truncate_for_error, unknown_name,
+    self, DEPTH_MAX, Mismatch, Source, describe_json, find_location, truncate_for_error,
+    unknown_name,
 };
 use crate::config::Config;
 use crate::inputs::types::{Message, Types};
+
+/// The maximum nesting of a line. A level of a value has at most two levels of JSON.
+const LEVELS_MAX: usize = 2 * DEPTH_MAX as usize + 2;
 
 /// A request from a gateway client.
 pub(super) enum Request<M> {
@@ -103,7 +107,7 @@ fn parse_json_object(line: &Line) -> Result<Json, String> {
     let text = str::from_utf8(&line.bytes).map_err(|error| {
         format!("expected UTF-8, found an invalid byte at offset {}", error.valid_up_to())
     })?;
-    match Json::parse(text) {
+    match Json::parse_shallow(text, LEVELS_MAX) {
         Ok(object @ Json::Object(_)) => Ok(object),
         Ok(other) => Err(format!("expected a JSON object, found {}", describe_json(&other))),
         Err(error) => Err(format!(

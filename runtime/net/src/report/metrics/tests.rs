@@ -212,7 +212,11 @@ async fn an_address_that_cannot_be_had_is_named() {
     let config = config();
     let metrics = Some(kit::address(&config, "a"));
     let options = Options { metrics, ..Options::watched(Arc::new(crate::Silent)) };
-    let taken = Cluster::bind(&config, kit::Messages::new(), vec![player("a")], options).await;
+    let taken = Cluster::builder(&config, kit::Messages::new())
+        .nodes(vec![player("a")])
+        .options(options)
+        .bind()
+        .await;
     let error = taken.err().unwrap();
     assert_eq!(error.exit_code(), 2);
     assert!(error.to_string().starts_with("cannot listen for `a` at "), "{error}");
@@ -239,7 +243,11 @@ async fn nodes_are_healthy_but_not_ready_before_they_run() {
     let address = kit::unused().to_string();
     let metrics = Some(address.clone());
     let options = Options { metrics, ..Options::watched(Arc::new(crate::Silent)) };
-    let bound = Cluster::bind(&config(), kit::Messages::new(), vec![player("a")], options).await;
+    let bound = Cluster::builder(&config(), kit::Messages::new())
+        .nodes(vec![player("a")])
+        .options(options)
+        .bind()
+        .await;
     assert!(ask(&address, "GET /health HTTP/1.0\r\n\r\n").await.starts_with("HTTP/1.0 200 OK"));
     let ready = ask(&address, "GET /ready HTTP/1.0\r\n\r\n").await;
     assert!(ready.starts_with("HTTP/1.0 503") && ready.ends_with("are starting\n"), "{ready}");

@@ -91,14 +91,9 @@ impl<S: Schema> Shared<S> {
         let mut subscriptions = JoinSet::new();
         for peer in self.directory.peers().into_iter().filter(|peer| !peer.external) {
             let Some(address) = self.directory.watch_address(peer.loc) else { continue };
-            let keys = Arc::clone(&self.verifier.keys);
             let route = Route {
                 hello: Hello { to: peer.loc, ..self.policy.outgoing_hello(MessageId::begin()) },
-                link_context: LinkContext {
-                    versions: Arc::clone(&self.versions),
-                    keys,
-                    signer: None,
-                },
+                link_context: LinkContext { versions: Arc::clone(&self.versions), signer: None },
                 address,
                 security: self.security.clone(),
                 local_dialer: None,

@@ -9,8 +9,7 @@ use der::{DateTime, Decode, ErrorKind, Reader, SliceReader, Tag, Tagged};
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, UnixTime};
 
-use super::pem;
-use crate::config::ConfigError;
+use crate::config::{ConfigError, read_bytes};
 
 /// The seconds in a day.
 pub const DAY: u64 = 24 * 60 * 60;
@@ -70,7 +69,7 @@ impl Certificate {
     /// # Errors
     /// If the file cannot be read, has no certificate, or has a malformed one.
     pub fn read(path: &Path) -> Result<Vec<Self>, ConfigError> {
-        let pem = pem::read(path).map_err(|error| unusable_file_error(path, error))?;
+        let pem = read_bytes(path).map_err(|error| unusable_file_error(path, error))?;
         let mut found = Vec::new();
         for der in CertificateDer::pem_slice_iter(&pem) {
             let der = der.map_err(|error| unusable_file_error(path, error))?;

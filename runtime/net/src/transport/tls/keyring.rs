@@ -18,8 +18,7 @@ use tokio_rustls::rustls::{
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
 use super::certificate::{Certificate, Time, Validity, unusable_file_error};
-use super::pem;
-use crate::config::{ConfigError, Tls, dns_name, file_name};
+use crate::config::{ConfigError, Tls, dns_name, file_name, read_bytes};
 
 /// Returns the cryptography provider, which needs only a C compiler to build. It is marked as
 /// deprecated because its key exchange is not safe from quantum computers.
@@ -95,7 +94,7 @@ impl Keyring {
         let own = chain.first().map(|own| &own.der);
         check_names_location(own, at)
             .map_err(|error| unusable_file_error(&certificate_path, error))?;
-        let pem = pem::read(&key_path).map_err(|error| unusable_file_error(&key_path, error))?;
+        let pem = read_bytes(&key_path).map_err(|error| unusable_file_error(&key_path, error))?;
         let key = PrivateKeyDer::from_pem_slice(&pem)
             .map_err(|error| unusable_file_error(&key_path, error))?;
         Ok(Self { at, authority_path, certificate_path, key_path, authorities, chain, key })

@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use evc_ir::{Action, Expr, ExprKind, Machine, Stmt, StmtKind, System, VarId, visit};
+use evc_solver::Solver;
 use expect_test::expect;
 
 use super::{compare, from_class, from_file, judge_mistakes, kind, lowered, runs, text};
+use crate::Sameness;
 use crate::tests::kit::solver;
-use crate::{Sameness, Solver};
 
 /// Classes of integers with sub-processes.
 const DELEGATIONS: [&str; 14] = [

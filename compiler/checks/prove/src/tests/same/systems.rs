@@ -9,11 +9,12 @@ use evc_ir::System;
 use evc_lower::Passes;
 use evc_lower::observe::Method;
 use evc_runtime::rng::Rng;
+use evc_solver::Solver;
 use evc_solver::Task;
 
 use super::{FILE, compare, from_text, kind, lowered, mistakes, runs, text};
 use crate::tests::kit::solver;
-use crate::{Sameness, Solver, same_as_proved, same_by_method};
+use crate::{Sameness, same_as_proved, same_by_method};
 
 /// How often each kind of system has had each result.
 type Counts = BTreeMap<(&'static str, &'static str), usize>;

@@ -5,7 +5,7 @@
 use std::fs;
 use std::path::PathBuf;
 
-use evc_api::verify::{self, Report};
+use evc_api::verify::Report;
 use evc_api::{Answer, Deployment, Disk, Plain, Specification, Trace, sim};
 use evc_options::verify::Arguments;
 use evc_reference::{Claim, Run, Verdict};
@@ -220,8 +220,5 @@ fn follow_with_mixed_runs(
     options: &[&str],
 ) -> Compared<Report> {
     let arguments: Arguments = parse(["verify".to_owned()].into_iter().chain(case.words(options)));
-    let settings = &arguments.to_settings();
-    let selection = &arguments.claim_selection();
-    verify::follow(deployment, settings, selection, &arguments.follow, &Plain, |_| Ok(()))
-        .map_err(told)
+    evc_api::verify(deployment, &arguments.to_settings(), &Plain).map_err(told)
 }

@@ -5,12 +5,13 @@ use std::slice::from_ref;
 use evc_api::{Plain, Specification, sim};
 use evc_deduce::Refuter;
 use evc_driver::{Analysis, Disk};
-use evc_prove::{Control, Program, Solver, Task, Verdict, prove};
+use evc_prove::prove;
 use evc_reference::Run;
 use evc_runtime::Loc;
 use evc_runtime::rng::Rng;
 use evc_runtime::trace::Trace;
 use evc_search::Stops;
+use evc_solver::{Control, Program, Solver, Task, Verdict};
 use evc_verify::Scope;
 
 use super::case::{Case, Compared};

@@ -1,7 +1,7 @@
 //! The two provers against each other, and against searches.
 
 use evc_driver::{Analysis, Disk};
-use evc_prove::{Control, Judgement, Program, Solver, Task, Verdict};
+use evc_solver::{Control, Judgement, Program, Solver, Task, Verdict};
 
 use super::case::{Case, Compared};
 use super::relations::{VIOLATED, verdict};

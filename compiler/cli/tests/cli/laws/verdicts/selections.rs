@@ -2,7 +2,7 @@
 //! claims, each has the verdict of its own search, and the answer is yes only if that is the
 //! expected one.
 
-use evc_api::verify::{Report, Selection, verify_selected};
+use evc_api::verify::{Report, verify};
 use evc_api::{Answer, Disk, Plain, Specification};
 use evc_options::verify::Arguments;
 use evc_runtime::rng::Rng;
@@ -66,14 +66,11 @@ fn report(case: &Case, is_scenario: bool) -> Compared<Report> {
     let arguments: Arguments = parse(["verify".to_owned()].into_iter().chain(case.words(&[])));
     let specification = Specification::load(Disk, &case.path("f.evml")).expect("it is sound");
     let deployment = &specification.configure(case.path("f.toml")).map_err(told)?;
-    let settings = &arguments.to_settings();
-    let all = arguments.claim_selection();
-    let selection: Selection = if is_scenario {
-        all.scenarios(deployment, settings).pop().expect("it has the claim")
-    } else {
-        all
-    };
-    verify_selected(deployment, settings, &selection, &Plain, |_| Ok(())).map_err(told)
+    let mut settings = arguments.to_settings();
+    if is_scenario {
+        settings = settings.scenarios(deployment).pop().expect("it has the claim");
+    }
+    verify(deployment, &settings, &Plain).map_err(told)
 }
 
 fn words(status: &Status) -> &'static str {

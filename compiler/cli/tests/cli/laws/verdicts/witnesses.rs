@@ -2,10 +2,11 @@
 
 use evc_driver::Analysis;
 use evc_interp::Message;
-use evc_prove::{Control, Program, Solver, Task, Verdict, prove};
+use evc_prove::prove;
 use evc_reference::{Claim, Reference};
 use evc_runtime::rng::Rng;
 use evc_search::{Choice, Keeping, Lie, Network, Stops};
+use evc_solver::{Control, Program, Solver, Task, Verdict};
 use evc_verify::{End, Environment, Findings, Length, Lying, Scope, Status};
 
 use super::case::{Case, Compared};

@@ -90,8 +90,7 @@ impl Scope<'_> {
 
     /// Returns whether `value` is an `Option`, or a `Sum` that can be converted to an `Option`.
     pub fn has_option_methods(&self, value: &Expr) -> bool {
-        self.is_option(value)
-            || self.context.has_shorthands && options::content_type(&value.ty).is_some()
+        self.is_option(value) || options::content_type(&value.ty).is_some()
     }
 
     /// Generates a match on an option as a method call, if the arm for `None` is simple. That arm

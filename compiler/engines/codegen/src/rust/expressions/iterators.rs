@@ -375,7 +375,6 @@ impl Scope<'_> {
     fn keys_or_values_only<'p>(&self, entry: &'p Pat) -> Option<(&'p Pat, TokenStream)> {
         let Pat::Tuple(halves) = entry else { return None };
         match &halves[..] {
-            _ if !self.context.has_shorthands => None,
             [key, value] if !self.is_pattern_read(value) => Some((key, quote!(keys))),
             [key, value] if !self.is_pattern_read(key) => Some((value, quote!(values))),
             _ => None,

@@ -92,8 +92,7 @@ impl Scope<'_> {
             (Primitive::Sign, [signer, content]) => {
                 let signer = self.emit_value(signer);
                 let content = self.emit_value(content);
-                let signed = self.context.emit_cryptographic_type("Signed");
-                tight(quote!(#signed::new(#signer, #content)))
+                tight(quote!(Signed::new(#signer, #content)))
             }
             (Primitive::Signer, [signed]) => {
                 let signed = self.emit_typed_operand(signed, Level::Postfix, true);
@@ -101,8 +100,7 @@ impl Scope<'_> {
             }
             (Primitive::Digest, [of]) => {
                 let of = self.emit_reference(of);
-                let digest = self.context.emit_cryptographic_type("Digest");
-                tight(quote!(#digest::of(#of)))
+                tight(quote!(Digest::of(#of)))
             }
             _ => panic!("verified IR applies a function of the library to its arguments"),
         }

@@ -86,8 +86,8 @@ impl Context<'_> {
                 quote!(Set<#element>)
             }
             Ty::Map(..) => of(quote!(Map)),
-            Ty::Signed(_) => of(self.emit_cryptographic_type("Signed")),
-            Ty::Digest => self.emit_cryptographic_type("Digest"),
+            Ty::Signed(_) => of(quote!(Signed)),
+            Ty::Digest => quote!(Digest),
             Ty::Sum(..) => of(quote!(Sum)),
             Ty::Function(..) => of(quote!(Function)),
             Ty::Named(name) => match self.enum_names(name) {
@@ -103,7 +103,7 @@ impl Context<'_> {
     /// Returns whether `ty` is a map with unit values that is generated as a `Set`.
     pub(crate) fn is_set(&self, ty: &Ty) -> bool {
         let has_units = matches!(ty, Ty::Map(_, value) if **value == Ty::Unit);
-        has_units && self.has_shorthands && !self.names.hides_set
+        has_units && !self.names.hides_set
     }
 
     /// Returns the names of the enum and its variants for the data type `name`. Returns `None` for

@@ -140,11 +140,7 @@ impl Context<'_> {
         let clauses = format!("{foreign}{signed}{actions}{ranges}{deadlines}");
         let head = format!("pub struct Messages{open} of Msg{clauses}");
         let mut rows = vec!["/// What the messages look like from outside.".to_owned()];
-        if self.has_inputs {
-            rows.extend([head, format!("    {}{given};", self.client_clauses())])
-        } else {
-            rows.push(format!("{head}{given};"))
-        }
+        rows.extend([head, format!("    {}{given};", self.client_clauses())]);
         let messages = self.system.messages.iter().zip(&self.names.variants);
         rows.extend(messages.zip(&self.names.methods).enumerate().map(|(index, row)| {
             let ((message, variant), field) = row;
@@ -201,7 +197,7 @@ impl Context<'_> {
         });
         let naturals: Vec<_> = naturals.collect();
         let open = self.generics_of([&Ty::Msg]).0;
-        let types = self.type_params().filter(|(_, rust)| self.has_codecs && open.contains(rust));
+        let types = self.type_params().filter(|(_, rust)| open.contains(rust));
         let types: Vec<_> = types.map(|(name, rust)| format!("{rust} {name:?}")).collect();
         let mut clauses = format!("inputs({})", inputs.join(", "));
         for (word, rows) in [("naturals", naturals), ("types", types)] {
@@ -213,7 +209,7 @@ impl Context<'_> {
     }
 
     /// Whether headers depend on parameters.
-    pub(crate) fn has_computed_headers(&self) -> bool {
+    fn has_computed_headers(&self) -> bool {
         self.system.messages.iter().any(|message| message.header.literal_tokens().is_none())
     }
 }

@@ -58,19 +58,17 @@ impl Context<'_> {
     }
 
     /// Generates the constant `Params::CONSTRUCTORS`, which lists the constructors that values in a
-    /// configuration may use. Returns `None` if there are none.
-    fn emit_constructor_list(&self) -> Option<TokenStream> {
+    /// configuration may use.
+    fn emit_constructor_list(&self) -> TokenStream {
         let names = facts::all_constructors(self.system);
         let generics = self.params_generics();
         let bounds = generics.with_bounds();
-        (!names.is_empty()).then(|| {
-            quote! {
-                impl #bounds Params #generics {
-                    /// The constructors of data types, which a configuration may name.
-                    pub const CONSTRUCTORS: &'static [&'static str] = &[#(#names),*];
-                }
+        quote! {
+            impl #bounds Params #generics {
+                /// The constructors of data types, which a configuration may name.
+                pub const CONSTRUCTORS: &'static [&'static str] = &[#(#names),*];
             }
-        })
+        }
     }
 
     /// Returns the lines of the `params!` invocation, which builds the struct from values: the

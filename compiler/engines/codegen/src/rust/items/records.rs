@@ -130,10 +130,7 @@ impl Scope<'_> {
             return quote!(#place.#field);
         }
         let field = self.context.emit_field_selector(&record.ty, at);
-        let whole = match signed_operand(record) {
-            Some(signed) if self.context.has_shorthands => signed,
-            _ => record,
-        };
+        let whole = signed_operand(record).unwrap_or(record);
         let record = self.emit_typed_operand(whole, Level::Postfix, true);
         quote!(#record.#field)
     }

@@ -86,13 +86,6 @@ impl MachineContext<'_> {
             let out = first.map(|id| self.context.machine(*id).output_parameter().1);
             let doc =
                 emit_doc_lines([format!("A machine of the group `{}`.", group.name).as_str()]);
-            let save = self.context.storage.is_some().then(|| {
-                quote! {
-                    fn save(&self, out: &mut Vec<u8>) {
-                        match self { #(Self::#kinds(machine) => machine.save(out)),* }
-                    }
-                }
-            });
             quote! {
                 #doc
                 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -122,7 +115,9 @@ impl MachineContext<'_> {
                         match self { #(Self::#kinds(machine) => machine.end(kept)),* }
                     }
 
-                    #save
+                    fn save(&self, out: &mut Vec<u8>) {
+                        match self { #(Self::#kinds(machine) => machine.save(out)),* }
+                    }
 
                     fn shown(&self) -> Value {
                         match self { #(Self::#kinds(machine) => machine.shown()),* }

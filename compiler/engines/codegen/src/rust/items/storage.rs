@@ -13,7 +13,7 @@ impl MachineContext<'_> {
     /// Generates the root machine's methods `storage`, `save`, `restore` and `carry`, as far as the
     /// state can be stored.
     pub fn emit_storage_methods(self) -> TokenStream {
-        let Some(storage) = &self.context.storage else { return TokenStream::new() };
+        let storage = &self.context.storage;
         let behaviour: Literal = format!("0x{:032x}", storage.behaviour)
             .parse()
             .expect("a hexadecimal number is a literal");
@@ -78,15 +78,14 @@ impl MachineContext<'_> {
         }
     }
 
-    /// Generates the call `.described(…)`, which describes the stored state for upgrades. Returns
-    /// `None` if the runtime does not support upgrades.
-    fn emit_described_call(self, storage: &Storage) -> Option<TokenStream> {
-        let lines = self.context.has_upgrades.then_some(&storage.description)?;
+    /// Generates the call `.described(…)`, which describes the stored state for upgrades.
+    fn emit_described_call(self, storage: &Storage) -> TokenStream {
+        let lines = &storage.description;
         let codecs = self.context.type_params().map(|(parameter, rust)| {
             let parameter = parameter.as_str();
             quote!(upgrade::Codec::of::<#rust>(#parameter))
         });
-        Some(quote!(.described(&[#(#lines),*], &[#(#codecs),*])))
+        quote!(.described(&[#(#lines),*], &[#(#codecs),*]))
     }
 
     /// Generates the method `carry`, which calls the functions that convert old values in an
@@ -160,7 +159,7 @@ impl MachineContext<'_> {
     /// Returns the tag that identifies this kind of machine in stored states, or `None` if it is
     /// not stored.
     fn storage_tag(self) -> Option<Literal> {
-        let storage = self.context.storage.as_ref().filter(|storage| storage.shape.is_ok())?;
+        let storage = Some(&self.context.storage).filter(|storage| storage.shape.is_ok())?;
         storage.kinds.iter().position(|id| *id == self.id).map(Literal::usize_unsuffixed)
     }
 

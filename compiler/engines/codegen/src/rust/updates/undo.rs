@@ -221,7 +221,6 @@ impl<'a> MachineContext<'a> {
                 restore: quote!(if let Some(old) = self.#log.#field.take() { #write }),
             };
         }
-        let entries = &self.context.names.old_entries;
         let key_type = emit_tuple_or_single(
             saved.enclosing_maps().map(|map| self.context.emit_type(self.key_type_of_map(&map))),
         );
@@ -229,8 +228,8 @@ impl<'a> MachineContext<'a> {
             if self.has_generic_keys(&saved) { quote!(map::Key<#key_type>) } else { key_type };
         let keys = self.emit_log_key(&saved, emit_tuple_or_single(keys));
         Field {
-            ty: quote!(#entries<#key_type, #old>),
-            empty: quote!(#entries::new()),
+            ty: quote!(map::OldEntries<#key_type, #old>),
+            empty: quote!(map::OldEntries::default()),
             clear: quote!(self.#field.clear();),
             restore: quote!(for (#keys, old) in self.#log.#field.take() { #write }),
         }
@@ -377,7 +376,7 @@ impl<'a> MachineContext<'a> {
     fn has_generic_keys(self, place: &Place) -> bool {
         let is_open =
             |map: Place| self.context.system.has_type_parameter(self.key_type_of_map(&map));
-        self.context.has_revision_3 && place.enclosing_maps().any(is_open)
+        place.enclosing_maps().any(is_open)
     }
 
     /// Generates the key under which the log stores the old value of `place`: the tuple `keys`,

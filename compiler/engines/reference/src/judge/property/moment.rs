@@ -36,27 +36,12 @@ impl Moment {
 }
 
 impl Reference {
-    /// Checks a convergence property or a global invariant on `states`, the values of its class at
-    /// some nodes, as if they never changed again. Quantifiers over infinite types try the values
-    /// that occur in `states` or in `messages`.
+    /// Checks a convergence property or a global invariant on one global state, as if it never
+    /// changed again. Quantifiers over infinite types try the values that occur in the state or in
+    /// `messages`. `undelivered` must be sorted, and contain at least the messages that the claim's
+    /// head names.
     ///
     /// Must run inside [`Reference::at_ease`].
-    ///
-    /// # Panics
-    /// If the claim is of another kind, or its head has several binders or undelivered messages.
-    pub fn judge_states(
-        &self,
-        claim: Claim,
-        states: &[(Loc, Vec<Value>)],
-        messages: &[Msg],
-    ) -> Verdict {
-        let nodes = states.iter().map(|(node, values)| (*node, vec![values.clone()]));
-        self.judge_moment(claim, &nodes.collect::<Vec<_>>(), &[], messages)
-    }
-
-    /// Checks `claim` on one global state, like [`Self::judge_states`], but allows any binders in
-    /// the claim's head. `undelivered` must be sorted, and contain at least the messages that the
-    /// head names.
     ///
     /// # Panics
     /// If the claim is about events, or a node lacks the values of a binder.

@@ -53,10 +53,8 @@ impl Cluster {
     fn server(&self, number: usize) -> Server {
         let real_time = Arc::clone(&self.real_time);
         let rate = self.rates[number];
-        let clock = Clock::new(
-            move || Duration::from_nanos(real_time.load(Ordering::Relaxed) * rate * 10),
-            Duration::default,
-        );
+        let clock =
+            Clock::new(move || Duration::from_nanos(real_time.load(Ordering::Relaxed) * rate * 10));
         Server { machine: Machine::new(Budget::new(1 << 20), clock.clone()), clock }
     }
 

@@ -78,21 +78,14 @@ fn the_time_is_the_count_that_a_majority_of_the_voters_has_reached() {
 }
 
 #[test]
-fn the_first_report_ends_timestamps_and_the_format_of_earlier_versions() {
-    let format = |machine: &mut Machine| {
-        let mut bytes = Vec::new();
-        machine.snapshot().unwrap().write_to(&mut bytes).unwrap();
-        bytes[7]
-    };
+fn the_first_report_ends_timestamps() {
     let mut machine = machine();
     let old = script(1000, "SET k 1 PX 500");
     assert_eq!(Machine::required_version(&old), 0);
     apply(&mut machine, old);
-    assert_eq!(format(&mut machine), 1);
     let first = report("a", 0, "a", "PTTL k");
     assert_eq!(Machine::required_version(&first), 1);
     assert_eq!(apply(&mut machine, first), ":500");
-    assert_eq!(format(&mut machine), 2);
     assert_eq!(apply(&mut machine, script(9000, "PTTL k")), ":500");
 }
 

@@ -55,8 +55,7 @@ fn causes_count_more_than_clocks_and_losses_are_told() {
 
 /// A line as other programs write it again: sorted, with blanks.
 fn sorted(line: &str) -> String {
-    let mut members = json::members(line).unwrap();
-    members.sort();
+    let members = json::members(line).unwrap();
     let members: Vec<_> =
         members.into_iter().map(|(name, value)| format!("\"{name}\": {value}")).collect();
     format!("{{ {} }}\n", members.join(", "))

@@ -254,7 +254,15 @@ async fn messages_wait_for_a_node_of_another_program_until_its_queue_is_full() {
     assert_eq!(running.counted("lost", r#"to="b",cause="queue full""#).await, 1);
     let nodes = vec![(Loc::new("b"), Some(Adder::default()))];
     let options = Options::watched(Arc::new(crate::Silent));
-    tokio::spawn(Cluster::bind(&config, Messages::new(), nodes, options).await.unwrap().run());
+    tokio::spawn(
+        Cluster::builder(&config, Messages::new())
+            .nodes(nodes)
+            .options(options)
+            .bind()
+            .await
+            .unwrap()
+            .run(),
+    );
     for n in 1..=QUEUE_MAX {
         assert_eq!(peer.read().await, sum("b", n as i64));
     }

@@ -2,17 +2,25 @@
 
 use std::cell::RefCell;
 
-use evc_runtime::wire::{Reader, WireError};
-use evc_runtime::{Effects, Fault, Process, Storage, Value};
-
 use super::message::{AnyMsg, Comparable, comparisons};
+use crate::wire::{Reader, WireError};
+use crate::{Effects, Fault, Process, Storage, Value};
 
 /// A boxed process.
-pub(crate) struct AnyProcess(Box<dyn DynProcess>);
+pub struct AnyProcess(Box<dyn DynProcess>);
 
 impl AnyProcess {
+    /// Boxes `process`.
     pub fn new(process: impl Process) -> Self {
         Self(Box::new(Boxing { process, effects: RefCell::default() }))
+    }
+
+    /// Boxes the result of an installation.
+    ///
+    /// # Errors
+    /// Its fault.
+    pub fn installed(result: Result<Option<impl Process>, Fault>) -> Result<Option<Self>, Fault> {
+        Ok(result?.map(Self::new))
     }
 
     fn comparable(&self) -> &dyn Comparable {

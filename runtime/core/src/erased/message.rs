@@ -74,7 +74,7 @@ impl<M: Comparable + Clone + Debug> Message for M {
 
 /// A boxed message.
 #[derive(Debug)]
-pub(crate) struct AnyMsg(Box<dyn Message>);
+pub struct AnyMsg(Box<dyn Message>);
 
 impl AnyMsg {
     pub(super) fn new(msg: impl Message) -> Self {

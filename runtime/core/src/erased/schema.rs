@@ -4,21 +4,23 @@
 
 use std::convert::identity;
 use std::hash::Hash;
-
-use evc_runtime::canonical::Visit;
-use evc_runtime::rust_type::TypeNames;
-use evc_runtime::schema::Codec;
-use evc_runtime::wire::{Reader, WireError};
-use evc_runtime::{Header, Schema, SchemaError, Value};
+use std::sync::Arc;
 
 use super::message::AnyMsg;
+use crate::canonical::Visit;
+use crate::rust_type::TypeNames;
+use crate::schema::Codec;
+use crate::wire::{Reader, WireError};
+use crate::{Header, Schema, SchemaError, Value};
 
-/// A boxed schema.
-pub(crate) struct AnySchema(Box<dyn Schema<Msg = AnyMsg>>);
+/// A boxed schema, which its clones share.
+#[derive(Clone)]
+pub struct AnySchema(Arc<dyn Schema<Msg = AnyMsg>>);
 
 impl AnySchema {
+    /// Boxes `schema`.
     pub fn new(schema: impl Schema<Msg: Ord + Hash>) -> Self {
-        Self(Box::new(Boxing(schema)))
+        Self(Arc::new(Boxing(schema)))
     }
 }
 

@@ -1,13 +1,12 @@
 //! Type-erased specifications and their instances.
 
-use evc_runtime::specification::{Instance, Specification};
-use evc_runtime::{Fault, Loc, Value};
-
 use super::process::AnyProcess;
 use super::schema::AnySchema;
+use crate::specification::{Instance, Specification};
+use crate::{Fault, Loc, Value};
 
 /// A borrowed specification, whose processes and schemas are boxed.
-pub(crate) struct AnySpecification<'s> {
+pub struct AnySpecification<'s> {
     name: &'s str,
     parameters: Vec<&'s str>,
     constructors: Vec<String>,
@@ -17,6 +16,7 @@ pub(crate) struct AnySpecification<'s> {
 type Instantiate<'s> = dyn Fn(Vec<Value>) -> Result<AnyInstance<'s>, String> + Sync + 's;
 
 impl<'s> AnySpecification<'s> {
+    /// Borrows the `typed` specification.
     pub fn new(typed: &'s (impl Specification + Sync)) -> Self {
         let instantiate = |values| Ok(AnyInstance(Box::new(Boxing(typed.instance(values)?))));
         Self {
@@ -49,7 +49,7 @@ impl<'s> Specification for AnySpecification<'s> {
 }
 
 /// A boxed instance.
-pub(crate) struct AnyInstance<'s>(Box<dyn Instance<Process = AnyProcess, Schema = AnySchema> + 's>);
+pub struct AnyInstance<'s>(Box<dyn Instance<Process = AnyProcess, Schema = AnySchema> + 's>);
 
 impl Instance for AnyInstance<'_> {
     type Process = AnyProcess;
@@ -76,6 +76,6 @@ impl<I: Instance> Instance for Boxing<I> {
     }
 
     fn install(&self, loc: Loc) -> Result<Option<AnyProcess>, Fault> {
-        Ok(self.0.install(loc)?.map(AnyProcess::new))
+        AnyProcess::installed(self.0.install(loc))
     }
 }
