@@ -1,7 +1,3 @@
-mod agreement;
-#[allow(dead_code)]
-mod oracle;
-
 use std::sync::Arc;
 
 use super::*;
