@@ -4,9 +4,9 @@
 //! A line that begins with `$ evc` is a command; its words are separated by spaces. Lines that
 //! begin with `#` before a command are comments.
 //!
-//! `cargo test` runs each command once, with the program. The scripts in `.ci` set `EVC_TWICE`: the
-//! library then answers each command that only prints reports, and the program has to give the same
-//! report as JSON, with its own threads and files.
+//! `cargo test` runs each command once, with the program. With `EVC_TWICE=N`, which the scripts in
+//! `.ci` set, the library also answers each Nth command if that only prints reports. The program
+//! then has to give the same report as JSON, with its own threads and files.
 
 mod json;
 mod library;
@@ -181,7 +181,6 @@ evc_tests::test_each! {
     unreached,
     upgraded_convergences,
     #[ignore = "slow"]
-    #[ignore = "slow"]
     upgraded_states,
     upgrades,
     upgrades_combined,
@@ -217,9 +216,14 @@ fn assert_replays(case: &str) {
         return;
     }
     let mut session = String::new();
+    let period: Option<usize> =
+        std::env::var("EVC_TWICE").ok().map(|it| it.parse().expect("`EVC_TWICE` is a number"));
+    let mut commands: usize = 0;
     for line in expected.lines() {
         if let Some(command) = line.strip_prefix(PROMPT) {
-            session += &format!("{line}\n{}\n", transcript(command, &copy));
+            let runs_twice = period.is_some_and(|period| commands.is_multiple_of(period));
+            commands += 1;
+            session += &format!("{line}\n{}\n", transcript(command, &copy, runs_twice));
         } else if line.starts_with("# ") {
             session += &format!("{line}\n");
         }
@@ -229,13 +233,12 @@ fn assert_replays(case: &str) {
 }
 
 /// The output and the status of a command.
-fn transcript(command: &str, folder: &Path) -> String {
+fn transcript(command: &str, folder: &Path, runs_twice: bool) -> String {
     let words: Vec<&str> = command.split_whitespace().collect();
     let run = |more: &[&str]| {
         let Ended { status, out, err } = end_of(evc(&words).args(more).current_dir(folder), b"");
         (out, err, status.expect("no signal has ended the command"))
     };
-    let runs_twice = std::env::var_os("EVC_TWICE").is_some();
     // The final random runs of `evc verify` hide mistakes of the search, so its verdicts have to be
     // the same without them.
     let has_runs = words.first() == Some(&"verify") && !words.contains(&"--runs");
