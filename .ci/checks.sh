@@ -1,5 +1,8 @@
 # Functions for scripts that run checks and count them as `cargo test` does.
 
+# This variable replaces the flags of .cargo/config.toml, which the simulation of evc-log needs.
+[[ ${RUSTFLAGS-tokio_unstable} = *tokio_unstable* ]] || export RUSTFLAGS="$RUSTFLAGS --cfg tokio_unstable"
+
 passed=0 failed=0 skipped=0
 skip() { # COUNT WHY
   echo "SKIPPED: $2"
@@ -23,16 +26,27 @@ summary() {
   [ "$failed" -eq 0 ]
 }
 
+# Whether the change can affect a part. `.ci/run changed` sets the variable to what `.ci/parts` prints.
+affects() { # PART
+  grep -qxE "all|$1" <<<"${EVC_PARTS:-all}"
+}
+
+# Adds a line to a file, with the seconds of processor time that the children of this shell have taken.
+record_time() { # FILE NAME
+  local counted
+  counted=$(mktemp)
+  # In a pipe, this would count the children of a new shell. It prints times such as `1m2.500s`.
+  LC_ALL=C times >"$counted"
+  name=$2 awk -F '[ms ]+' 'NR == 2 { printf "%7.1f  %s\n", 60 * ($1 + $3) + $2 + $4, ENVIRON["name"] }' \
+    "$counted" >>"$1"
+  rm "$counted"
+}
+
 # Makes `cargo test` use the profile `searches` of Cargo.toml. Tests that run cargo in other
-# projects pass the variables on, so the second one defines that profile there. The flag lets the
-# simulation of evc-log seed tokio's choices, and so share this build.
+# projects pass the variables on, so the second one defines that profile there.
 optimise_searches() {
   export CARGO_PROFILE_TEST_INHERITS=searches CARGO_PROFILE_SEARCHES_INHERITS=dev
   export RUSTC_WORKSPACE_WRAPPER=$PWD/.ci/rustc
-  seed_tokio
-}
-seed_tokio() {
-  [[ ${RUSTFLAGS:-} = *tokio_unstable* ]] || export RUSTFLAGS="${RUSTFLAGS:+$RUSTFLAGS }--cfg tokio_unstable"
 }
 
 # Installs a package of Debian, where this user may do so.

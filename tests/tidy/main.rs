@@ -6,6 +6,7 @@ mod features;
 mod figures;
 mod layers;
 mod nightly;
+mod parts;
 mod prose;
 mod repository;
 mod rust;
