@@ -11,7 +11,8 @@ const MARK_BYTES: usize = 3;
 pub fn open_script() -> io::Result<Box<dyn BufRead>> {
     let mut input = io::stdin().lock();
     // The decoder would wait for a whole mark, while the sender of `1\n` waits for the answer.
-    if input.is_terminal() || input.fill_buf()?.len() < MARK_BYTES {
+    let is_short_line = |bytes: &[u8]| bytes.len() < MARK_BYTES && bytes.is_ascii();
+    if input.is_terminal() || is_short_line(input.fill_buf()?) {
         return Ok(Box::new(input));
     }
     Ok(Box::new(BufReader::new(decoded(input))))

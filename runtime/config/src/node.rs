@@ -21,7 +21,7 @@ use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
-use crate::encoding::{decoded, into_text};
+use crate::encoding::{decode_file, decoded};
 use evc_runtime::digest::hexadecimal;
 use evc_runtime::{Header, Loc, Schema, SchemaError, Tok, Value, text};
 
@@ -330,9 +330,13 @@ const FILE_MIB_MAX: u64 = 16;
 /// # Errors
 /// If the file cannot be read, or has more than 16 MiB, as `/dev/zero` or a wrong path may.
 pub fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
+    read_within_limit(decoded(File::open(path)?))
+}
+
+fn read_within_limit(input: impl Read) -> io::Result<Vec<u8>> {
     let bytes_max = FILE_MIB_MAX << 20;
     let mut bytes = Vec::new();
-    decoded(File::open(path)?).take(bytes_max + 1).read_to_end(&mut bytes)?;
+    input.take(bytes_max + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > bytes_max {
         let reason = format!(
             "it is too large: a configuration, or a file of keys or certificates, may have at most \
@@ -348,7 +352,7 @@ pub fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
 /// # Errors
 /// As for [`read_bytes`], or if the file contains no text.
 pub fn read_text(path: &Path) -> io::Result<String> {
-    into_text(read_bytes(path)?)
+    decode_file(&read_within_limit(File::open(path)?)?)
 }
 
 /// Splits the expression `text` at every character that cannot be part of a name or a number.

@@ -186,9 +186,8 @@ fn an_old_encoding_is_named_with_its_place() {
     let path = |name: &str| folder.join(name).to_str().unwrap().to_owned();
     let refused = |arguments: &[&str], file: &str, place: &str| {
         let Ended { status, out, err } = run(arguments);
-        let wanted = format!(
-            "error: cannot read `{file}`: byte 0xF6 in {place} is not UTF-8; save the file as UTF-8\n"
-        );
+        let wanted =
+            format!("error: cannot read `{file}`: {place} is not UTF-8; save the file as UTF-8\n");
         assert_eq!((status, out.as_str(), err), (Some(2), "", wanted));
     };
     // `größer` and `(* größer *)` in the code page 1252.
@@ -213,16 +212,25 @@ fn an_old_encoding_is_named_with_its_place() {
 }
 
 #[test]
-fn wide_characters_without_a_known_mark_are_refused() {
+fn wide_characters_that_are_damaged_or_have_no_known_mark_are_refused() {
     let path = folder("wide characters").join("a.evml");
     let path = path.to_str().unwrap();
-    let files: [(&[u8], u8); 3] = [(b"l\0e\0", 2), (b"\0l\0e", 1), (b"\xff\xfe\0\0l\0\0\0", 1)];
-    for (bytes, column) in files {
+    let files: [(&[u8], &str); 6] = [
+        (b"l\0e\0", "line 1, column 2 has a zero byte"),
+        (b"\0l\0e", "line 1, column 1 has a zero byte"),
+        (b"\n\0l\0", "line 2, column 1 has a zero byte"),
+        (b"\xff\xfe\0\0l\0\0\0", "line 1, column 1 has a zero byte"),
+        (b"\xff\xfel\0\0\xd8e\0", "line 1, column 2 is not UTF-16LE"),
+        (b"\xfe\xff\0l\0e\0", "line 1, column 3 is not UTF-16BE"),
+    ];
+    for (bytes, why) in files {
         fs::write(path, bytes).unwrap();
-        let Ended { status, err, .. } = run(&["check", path]);
-        let why =
-            format!("byte 0x00 in line 1, column {column} is not text; save the file as UTF-8");
-        assert_eq!((status, err), (Some(2), format!("error: cannot read `{path}`: {why}\n")));
+        let wanted = format!("error: cannot read `{path}`: {why}; save the file as UTF-8\n");
+        for command in ["check", "fmt"] {
+            let Ended { status, err, .. } = run(&[command, path]);
+            assert_eq!((status, &err), (Some(2), &wanted));
+        }
+        assert_eq!(fs::read(path).unwrap(), bytes);
     }
 }
 

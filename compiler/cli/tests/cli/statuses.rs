@@ -94,7 +94,7 @@ fn no_text_makes_it_panic() {
         "",
         "\n",
         "\u{feff}",
-        "\n\0",
+        "a\n\0",
         "ä",
         "main",
         "main x",

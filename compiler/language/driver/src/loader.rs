@@ -5,7 +5,7 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Component, Path, PathBuf};
 
-use evc_config::encoding::{decoded, into_text};
+use evc_config::encoding::decode_file;
 
 /// A source of files, such as the disk, from which specifications are loaded by path.
 pub trait Loader {
@@ -67,11 +67,11 @@ pub(crate) fn read_text(
 ) -> Result<String, LoadError> {
     let failed = |source| LoadError::Io { path: path.to_owned(), source };
     let mut bytes = Vec::new();
-    let mut input = decoded(input.map_err(failed)?).take(bytes_max.saturating_add(1));
+    let mut input = input.map_err(failed)?.take(bytes_max.saturating_add(1));
     if input.read_to_end(&mut bytes).map_err(failed)? as u64 > bytes_max {
         return Err(LoadError::TooLarge { path: path.to_owned() });
     }
-    into_text(bytes).map_err(failed)
+    decode_file(&bytes).map_err(failed)
 }
 
 /// The file system; the path `-` is standard input.

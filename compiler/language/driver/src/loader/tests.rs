@@ -25,8 +25,7 @@ fn files() {
 #[test]
 fn bytes_that_are_no_text() {
     let error = read_text("a", Ok(&b"let \xff"[..]), 9).unwrap_err();
-    let wanted =
-        "cannot read `a`: byte 0xFF in line 1, column 5 is not UTF-8; save the file as UTF-8";
+    let wanted = "cannot read `a`: line 1, column 5 is not UTF-8; save the file as UTF-8";
     assert_eq!(error.to_string(), wanted);
     assert!(!error.is_not_found());
 }
