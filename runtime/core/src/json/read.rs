@@ -30,6 +30,16 @@ pub enum Json {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct JsonError(String);
 
+/// The start of the error for a text with too many levels.
+const TOO_DEEP: &str = "it is nested too deeply";
+
+impl JsonError {
+    /// Whether the text has more levels than are allowed, or than fit on the stack.
+    pub fn is_too_deep(&self) -> bool {
+        self.0.starts_with(TOO_DEEP)
+    }
+}
+
 impl From<serde_json::Error> for JsonError {
     fn from(error: serde_json::Error) -> Self {
         if error.is_eof() {
@@ -62,7 +72,8 @@ impl Json {
     /// # Errors
     /// If it is not.
     pub fn parse_shallow(text: &str, levels: usize) -> Result<Self, JsonError> {
-        let mut input = serde_json::Deserializer::from_str(text);
+        // After an error, `from_str` would count the lines again at each level, in quadratic time.
+        let mut input = serde_json::Deserializer::from_reader(text.as_bytes());
         input.disable_recursion_limit();
         let json = Room { levels, floor: Floor::of_current_stack() }.deserialize(&mut input)?;
         input.end()?;
@@ -142,7 +153,7 @@ impl Room {
     fn inside<E: de::Error>(self) -> Result<Self, E> {
         match self.levels.checked_sub(1) {
             Some(levels) if !self.floor.is_reached() => Ok(Self { levels, ..self }),
-            _ => Err(E::custom("it is nested too deeply")),
+            _ => Err(E::custom(TOO_DEEP)),
         }
     }
 }
@@ -179,8 +190,9 @@ impl<'t> Visitor<'t> for Room {
     }
 
     fn visit_f64<E>(self, number: f64) -> Result<Json, E> {
-        // `Display` would write `1.0` as the integer `1`.
-        Ok(Json::Number(format!("{number:?}")))
+        // The library reads the integer `-0` as a fraction. `Display` would write `1.0` as `1`.
+        let is_negative_zero = number == 0.0 && number.is_sign_negative();
+        Ok(Json::Number(if is_negative_zero { "-0".to_owned() } else { format!("{number:?}") }))
     }
 
     fn visit_str<E>(self, text: &str) -> Result<Json, E> {

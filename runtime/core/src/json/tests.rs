@@ -57,6 +57,7 @@ fn texts_are_taken_apart() {
     assert_eq!(json.get("b"), Some(&Json::Object(Vec::new())));
     assert_eq!(json.get("c"), Some(&Json::Array(Vec::new())));
     assert_eq!((json.get("d"), json.as_u64(), json.as_str()), (None, None, None));
+    assert_eq!(parsed("[-0, 0.0]"), Ok(Json::Array(vec![number("-0"), number("0.0")])));
     assert_eq!(parsed("18446744073709551615").unwrap().as_u64(), Some(u64::MAX));
     assert_eq!(number("-1").as_u64(), None);
     let string = parsed(r#""\"\\\/\b\f\n\r\t\u00e9\ud834\udd1e""#).unwrap();
@@ -74,7 +75,7 @@ fn texts_that_are_not_json_are_refused() {
 #[test]
 fn texts_may_be_nested_as_deeply_as_the_stack_allows() {
     let text = |inside| format!("{}{inside}{}", "{\"a\":[".repeat(20_000), "]}".repeat(20_000));
-    let is_too_deep = |error: JsonError| error.to_string().contains("nested too deeply");
+    let is_too_deep = |error: JsonError| error.is_too_deep();
     crate::stack::ample(|| {
         assert!(same(&text("1"), &text(" 1 ")) && !same(&text("1"), &text("2")));
         assert!(parsed(&"[".repeat(20_000_000)).is_err_and(is_too_deep));

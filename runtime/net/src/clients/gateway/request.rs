@@ -110,6 +110,9 @@ fn parse_json_object(line: &Line) -> Result<Json, String> {
     match Json::parse_shallow(text, LEVELS_MAX) {
         Ok(object @ Json::Object(_)) => Ok(object),
         Ok(other) => Err(format!("expected a JSON object, found {}", describe_json(&other))),
+        Err(error) if error.is_too_deep() => {
+            Err(format!("expected at most {DEPTH_MAX} levels of nesting, found more"))
+        }
         Err(error) => Err(format!(
             "expected a JSON object on one line, found `{}`: {error}",
             truncate_for_error(text.trim())
