@@ -37,7 +37,10 @@ pub fn run(arguments: &Arguments) -> Outcome {
     if arguments.renew {
         package::renew_project_runtime(folder)?;
         let version = env!("CARGO_PKG_VERSION");
-        return print(&format!("The project now has the runtime of evc {version}.\n"));
+        return print(&format!(
+            "The project now has the runtime of evc {version}.\n\
+             Run `cargo build` once without `--locked`, and commit the new `Cargo.lock`.\n"
+        ));
     }
     let name = folder.file_name().unwrap_or(folder.as_os_str()).to_string_lossy();
     let taken = |by: &str| {
@@ -83,7 +86,7 @@ pub fn run(arguments: &Arguments) -> Outcome {
     if std::fs::symlink_metadata(folder).is_ok() {
         return Err(error_with_help(
             format!("`{}` already exists", folder.display()),
-            "choose another name, or remove it",
+            "choose another name, or remove it; `--renew` replaces the runtime of a project",
         ));
     }
     files.extend(package::runtime_files());

@@ -47,12 +47,14 @@ pub fn renew_project_runtime(project: &Path) -> Outcome {
     files.write(project).map_err(|error| cannot("write to", project, &error))?;
     // The other version may have had further modules.
     for folder in source_folders() {
-        for entry in walkdir::WalkDir::new(project.join(folder)) {
+        for entry in walkdir::WalkDir::new(project.join(folder)).contents_first(true) {
             let entry = entry.map_err(environment_error)?;
             let path = entry.path();
             let is_current = files.0.iter().any(|(own, _)| project.join(own) == path);
             if path.extension().is_some_and(|ending| ending == "rs") && !is_current {
                 fs::remove_file(path).map_err(|error| cannot("remove", path, &error))?;
+            } else if fs::read_dir(path).is_ok_and(|mut entries| entries.next().is_none()) {
+                fs::remove_dir(path).map_err(|error| cannot("remove", path, &error))?;
             }
         }
     }

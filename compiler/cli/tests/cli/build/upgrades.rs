@@ -95,7 +95,9 @@ fn a_project_with_another_runtime_gets_no_module_until_it_is_renewed() {
     let manifest = read("Cargo.toml") + "rand = \"0.9\"\n";
     file(project, "Cargo.toml", &manifest);
     file(project, "src/spec.rs", "// old\n");
-    let gone = file(project, "runtime/net/src/gone.rs", "");
+    let gone = project.join("runtime/net/src/gone");
+    fs::create_dir(&gone).expect("it is ours");
+    file(&gone, "module.rs", "");
     let notes = file(project, "runtime/net/src/notes.txt", "");
     let list = project.join("runtime/core/src/list.rs");
     for damage in [|path| fs::write(path, "// other\n"), |path| fs::remove_file(path)] {
@@ -108,7 +110,7 @@ fn a_project_with_another_runtime_gets_no_module_until_it_is_renewed() {
     assert_eq!(run_in(project, &["new", "--renew", "."]).status, Some(0));
     assert_eq!(generate().status, Some(0));
     assert_eq!((read("src/spec.rs"), read("Cargo.toml")), (module, manifest));
-    assert!(!Path::new(&gone).exists() && Path::new(&notes).exists());
+    assert!(!gone.exists() && Path::new(&notes).exists());
 
     let refused = run_in(home, &["new", "--renew", "."]);
     assert!(refused.err.contains("`.` has no copy of evc's runtime"), "{}", refused.err);
