@@ -232,6 +232,11 @@ evc_runtime::params! {
     others: "Loc",
 }
 
+impl Params {
+    /// The constructors of data types, which a configuration may name.
+    pub const CONSTRUCTORS: &'static [&'static str] = &[];
+}
+
 /// The record `Progress`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Progress {

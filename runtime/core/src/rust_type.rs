@@ -1,10 +1,9 @@
 //! Identifies the Rust types that instantiate the type parameters of a specification.
 //!
 //! Message tables and state descriptions identify such a type by its *label*: its path, followed by
-//! `@` and its version unless that is 1. Programs built by an older evc understand only labels. A
-//! type may also have a *name*, which stays the same when the type moves to another module. Before
-//! the type descriptions of two programs are compared, each label in the first is replaced by the
-//! label that the same name has in the second.
+//! `@` and its version unless that is 1. A type may also have a *name*, which stays the
+//! same when the type moves to another module. Before the type descriptions of two programs are
+//! compared, each label in the first is replaced by the label that the same name has in the second.
 
 use std::collections::BTreeMap;
 

@@ -24,16 +24,13 @@ pub struct Storage {
     /// The parts of a state, each with its type, or else the reason why states cannot be stored.
     pub shape: Result<Vec<String>, String>,
     /// The version of the specification and the names of the state's parts, which upgrades use.
-    /// Modules that an older evc has generated have no description.
     pub description: Option<Description>,
 }
 
 impl Storage {
-    /// Returns the `Storage` for a process that does not describe its state, such as a process in a
-    /// module that an older evc has generated.
+    /// Returns the `Storage` for a process that does not describe its state.
     pub fn unknown() -> Self {
-        let why = "an older version of evc has generated its module";
-        Self::none(0, why)
+        Self::none(0, "its process does not describe its state")
     }
 
     /// Describes a generated process whose stored state consists of `parts`.

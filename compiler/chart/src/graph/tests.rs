@@ -175,7 +175,7 @@ fn what_texts_must_not_contain_is_escaped() {
     );
     assert!(render_mermaid(&graph).contains("&amp; &lt;z&gt;"), "{}", render_mermaid(&graph));
     assert!(
-        render_svg(&graph).contains("x \\ \"y\" &amp; &lt;z&gt;</text>"),
+        render_svg(&graph).contains("x \\ &quot;y&quot; &amp; &lt;z&gt;</text>"),
         "{}",
         render_svg(&graph)
     );

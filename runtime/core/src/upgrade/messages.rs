@@ -13,7 +13,6 @@ use crate::ty::Codec;
 use crate::wire::{self, Reader, WireError};
 
 /// The header of the pseudo-message that ends an encoded table and holds the names of Rust types.
-/// An older evc takes that entry for a message that only the other side has.
 const NAMES: &str = "evc names of types";
 
 /// The messages of a version, in the order of their numbers on the wire.

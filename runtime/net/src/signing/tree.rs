@@ -6,8 +6,7 @@
 //! the root.
 //!
 //! If the signature has to cover the type of a value, the first sibling of its leaf is the 16
-//! characters `evml signed type` and the [tag](TypeTag) of the type. An older evc takes this
-//! sibling for a hash, so it accepts the signature, stores it and passes it on.
+//! characters `evml signed type` and the [tag](TypeTag) of the type.
 
 #[cfg(test)]
 mod tests;

@@ -90,7 +90,7 @@ async fn a_hello_that_ends_early() {
     let config = config();
     let nodes = start(&config, &["a", "b"]).await;
     let mut peer = connect(&config).await;
-    peer.write_all(b"evml\0\x02some").await.unwrap();
+    peer.write_all(b"evml\0\x04some").await.unwrap();
     peer.shutdown().await.unwrap();
     survives(&config, nodes, peer, "rejected: cut in handshake").await;
 }

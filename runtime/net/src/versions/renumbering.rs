@@ -31,7 +31,7 @@ impl Renumbering {
         if from.fingerprint == to.fingerprint {
             return None;
         }
-        // A module of an older evc provides no codecs.
+        // Only a codec can convert a value of a Rust type.
         let can_convert = from.rust_types().is_none() || !codecs.is_empty();
         let usable = |translation: Option<Translation>| {
             let Translation { number, crossing } = translation?;
