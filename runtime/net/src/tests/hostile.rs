@@ -286,18 +286,20 @@ async fn messages_that_a_node_sends_again_are_skipped() {
 async fn a_peer_cannot_make_messages_to_oneself_pile_up() {
     let config = config();
     let mut nodes = start_with(&config, vec![player("a")], None, true).await;
-    // Each of these messages is followed by 20 that the node sends itself, one at a time.
-    let count = 3 * OWN_MAX;
-    say(&config, "b", &vec![msg("again", 20); count]).await;
+    // Each of these messages is followed by 3 that the node sends itself, one at a time. Each turn
+    // of the inbox begins at most `OWN_MAX` such chains, and each turn of the node shortens them
+    // all.
+    let count = 12 * OWN_MAX;
+    say(&config, "b", &vec![msg("again", 3); count]).await;
     let mut begun = 0;
     let mut ended = 0;
     while ended < count {
         match within(nodes.seen.recv()).await.unwrap() {
-            Seen::Event(event) if event == "b a again 20" => begun += 1,
+            Seen::Event(event) if event == "b a again 3" => begun += 1,
             Seen::Event(event) if event == "a a again 0" => ended += 1,
             _ => {}
         }
-        assert!(begun - ended <= OWN_MAX + 30);
+        assert!(begun - ended <= 4 * OWN_MAX);
     }
     nodes.stop().await;
 }
