@@ -5,10 +5,10 @@ import sys
 from dispatch import Client, Done, Result, Submit, Work
 
 if len(sys.argv) < 2:
-    sys.exit("usage: worker.py PORT TEXT...")
+    sys.exit("usage: worker.py SOCKET TEXT...")
 open_jobs = set(sys.argv[2:])
 
-with Client.connect(int(sys.argv[1])) as client:
+with Client.connect(sys.argv[1]) as client:
     client.subscribe()
     for text in sorted(open_jobs):
         client.send("dispatcher", Submit(text))

@@ -2,11 +2,11 @@
 
 import { Client } from "./dispatch.js";
 
-const [port, ...texts] = process.argv.slice(2);
-if (port === undefined) throw new Error("usage: worker.js PORT TEXT...");
+const [socket, ...texts] = process.argv.slice(2);
+if (socket === undefined) throw new Error("usage: worker.js SOCKET TEXT...");
 const open = new Set(texts.sort());
 
-const client = await Client.connect(Number(port));
+const client = await Client.connect(socket);
 await client.subscribe();
 for (const text of open) await client.send("dispatcher", { header: "submit", value: text });
 while (open.size > 0) {

@@ -86,7 +86,7 @@ numbers = range(MESSAGES)
     + f"main ({' || '.join(f'Echo{n}' for n in numbers)}) @ {{node}}\n"
 )
 (folder / "echo.toml").write_text(
-    "only-inputs = true\n[locations]\n"
+    "[locations]\n"
     + "".join(f'{name} = "unix:{folder}/{name}.socket"\n' for name in ["node", "client", "tester"])
     + '[groups]\nexternal = ["client", "tester"]\n'
     + '[parameters]\nGiven = "Int * String"\nnode = "node"\nclient = "client"\ntester = "tester"\n'
@@ -96,7 +96,7 @@ numbers = range(MESSAGES)
 def python(count: str) -> str:
     cases = "".join(f"        case Got{n}(v{n}): client.send('node', Back{n}(v{n}))\n" for n in numbers)
     return (
-        "import sys\nfrom echo import *\nclient = Client.connect(int(sys.argv[1]))\nclient.subscribe()\n"
+        "import sys\nfrom echo import *\nclient = Client.connect(int(sys.argv[1]), sys.argv[2])\nclient.subscribe()\n"
         f"client.send('node', Count({count}))\nclient.send('node', Note(Remark(1)))\n"
         # No message comes before the line that the tester waits for.
         "try:\n    sys.exit(f'unexpected: {client.receive(0.01)}')\nexcept TimeoutError:\n    print(flush=True)\n"
@@ -107,7 +107,7 @@ def python(count: str) -> str:
 def typescript(count: str) -> str:
     cases = "".join(f"if (got.header === 'got{n}') await client.send('node', {{ header: 'back{n}', value: got.value }});\n" for n in numbers)
     return (
-        "import { Client, type Remark } from './echo.js';\nconst remark: Remark = { remark: 1 };\nconst client = await Client.connect(Number(process.argv[2]));\n"
+        "import { Client, type Remark } from './echo.js';\nconst remark: Remark = { remark: 1 };\nconst client = await Client.connect(Number(process.argv[2]), process.argv[3]);\n"
         f"await client.subscribe();\nawait client.send('node', {{ header: 'count', value: {count} }});\n"
         "await client.send('node', { header: 'note', value: remark });\nconsole.log();\n"
         f"for (let n = 0; n < {MESSAGES}; n++) {{\nconst got = await client.receive();\n{cases}}}\nclient.close();\n"
@@ -119,6 +119,7 @@ def go(count: str) -> str:
     return (
         'package main\nimport ("fmt"; "os"; "strconv"; "trial/echo")\nfunc must(err error) { if err != nil { panic(err) } }\n'
         "func main() {\nport, err := strconv.Atoi(os.Args[1]); must(err)\nclient, err := echo.Connect(port); must(err)\n"
+        "must(client.Hello(os.Args[2]))\n"
         f'must(client.Subscribe())\nmust(client.Send("node", echo.Count{{Value: {count}}}))\n'
         'must(client.Send("node", echo.Note{Value: echo.Remark{Remark: 1}}))\nfmt.Println()\n'
         f"for n := 0; n < {MESSAGES}; n++ {{\nreceived, err := client.Receive(); must(err)\n"
@@ -140,7 +141,10 @@ for count, is_right in [('"one"', False), ("1", True)]:
     checked = subprocess.run(checker.split(), cwd=folder, capture_output=True, text=True)
     assert (checked.returncode == 0) == is_right, f"with the count {count}: {checked.stdout}{checked.stderr}"
 
-gateways = ["--gateway", "client=127.0.0.1:0", "--gateway", "tester=127.0.0.1:0"]
+secret = "the-secret-of-the-gateways"
+(folder / "secret").touch(0o600)
+(folder / "secret").write_text(secret)
+gateways = ["--gateway", "client=127.0.0.1:0", "--gateway", "tester=127.0.0.1:0", "--secret-file", "secret"]
 node = subprocess.Popen([evc, "run", "echo.evml", "-c", "echo.toml", *gateways], cwd=folder, stderr=subprocess.PIPE, stdout=subprocess.DEVNULL, text=True)
 try:
     assert node.stderr
@@ -150,14 +154,14 @@ try:
         assert line, "the node has ended"
         if found := re.search(r"(\w+): the gateway is at 127.0.0.1:(\d+)", line):
             ports[found[1]] = int(found[2])
-    with subprocess.Popen([*command.split(), str(ports["client"])], cwd=folder, stdout=subprocess.PIPE) as client:
+    with subprocess.Popen([*command.split(), str(ports["client"]), secret], cwd=folder, stdout=subprocess.PIPE) as client:
         assert client.stdout and client.stdout.readline(), "the client has ended"
         try:
             tester = socket.create_connection(("127.0.0.1", ports["tester"]), timeout=120)
             sends = [{"type": "send", "to": "node", "header": f"put{n}", "value": drawn[n][1]} for n in numbers]
-            tester.sendall("".join(json.dumps(request) + "\n" for request in [{"type": "subscribe"}, *sends]).encode())
+            tester.sendall("".join(json.dumps(request) + "\n" for request in [{"type": "hello", "secret": secret}, {"type": "subscribe"}, *sends]).encode())
             replies = (json.loads(line) for line in tester.makefile(encoding="utf-8"))
-            seen = (reply for reply in replies if reply["type"] not in ("subscribed", "queued"))
+            seen = (reply for reply in replies if reply["type"] not in ("welcome", "subscribed", "queued"))
             for n, (ty, value) in enumerate(drawn):
                 reply = next(seen)
                 assert (reply.get("header"), reply.get("value")) == (f"seen{n}", value), f"{ty}: {value} became {reply}"

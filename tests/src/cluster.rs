@@ -97,6 +97,14 @@ impl Ring {
         }
     }
 
+    /// Lets each node rejoin without its state.
+    pub fn allow_restarts(&self) {
+        for path in [self.calm(), self.eager()] {
+            let text = fs::read_to_string(&path).expect("the ring has written it");
+            fs::write(path, format!("restart = true\n{text}")).expect("it can be written");
+        }
+    }
+
     /// Creates certificates, and configurations that use them.
     pub fn certify(&self) {
         for config in [self.calm(), self.eager()] {

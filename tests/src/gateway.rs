@@ -78,9 +78,9 @@ const COMPARISONS: &str = r#"> {"type":"subscribe"}
 < {"type":"queued","line":4}
 < {"type":"message","from":"n1","header":"answer","value":[false,["get",[]],{"inr":"é"}]}
 > {"type":"send","to":"n1","header":"ask","value":["user",["get",[]],{"inl":{"Pair":[{"Size":-1},[]]}}]}
-< {"type":"error","line":5,"retry":false,"reason":"the message is not sent to `n1`: expected a `Nat` in `ask`, found -1; the configuration has `only-inputs = true`"}
+< {"type":"error","line":5,"retry":false,"reason":"the message is not sent to `n1`: expected a `Nat` in `ask`, found -1; `only-inputs = false` in the configuration would allow that"}
 > {"type":"send","to":"n1","header":"answer","value":[true,["get",[]],{"inr":""}]}
-< {"type":"error","line":6,"retry":false,"reason":"the message is not sent to `n1`: expected an input (`ask`), found `answer`; the configuration has `only-inputs = true`"}
+< {"type":"error","line":6,"retry":false,"reason":"the message is not sent to `n1`: expected an input (`ask`), found `answer`; `only-inputs = false` in the configuration would allow that"}
 "#;
 
 /// Checks that the gateway of `evc run` with an engine, started in a folder, gives values the types
@@ -107,7 +107,6 @@ pub fn values_get_their_types(engine: &str, folder: &Path) {
         assert_eq!(built.status, Some(0), "{}", built.err);
     }
     let mut run = command(&["run", "compare.evml", "--config", "compare.toml", "--engine", engine]);
-    let node =
-        Node::start(run.args(["--gateway", "127.0.0.1:0", "--only-inputs"]), folder, "compare");
+    let node = Node::start(run.args(["--gateway", "127.0.0.1:0", "--open"]), folder, "compare");
     Peer::of(&node).converse(COMPARISONS);
 }

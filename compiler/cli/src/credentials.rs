@@ -1,47 +1,54 @@
 //! Writes certificates and private keys. Only the owner can read a private key, and a `.gitignore`
 //! in its folder keeps it out of repositories.
 
-use std::fs::{self, OpenOptions};
-use std::io::{ErrorKind, Write};
+use std::fs;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use evc_net::printable;
 
 use crate::failure::{Outcome, environment_error};
+use crate::files::{self, Readers, write, write_private};
 
 /// The first line of a `.gitignore` that evc has written.
 const HEAD: &str = "# Written by evc: private keys do not belong in a repository.\n";
 
-/// Writes `text` to a world-readable file at `path`. An existing file is overwritten only if
+/// Writes `text` to the file at `path`. An existing file is overwritten only if
 /// `replace` is set.
 pub fn save(path: &Path, text: &str, replace: bool) -> Outcome {
-    create_file(path, text, false, replace)
+    check_replaceable(path, replace)?;
+    write(path, text)
 }
 
 /// Writes a private key. Returns the advice of [`keep_from_git`] for the user.
 pub fn save_private(path: &Path, text: &str, replace: bool) -> Outcome<Option<String>> {
+    check_replaceable(path, replace)?;
     let advice = keep_from_git(path);
-    create_file(path, text, true, replace)?;
+    write_private(path, text)?;
     Ok(advice)
 }
 
-/// Creates the file `path` with `text`, readable only by its owner if `private` is set. Fails if
-/// the file exists, unless `replace` is set.
-fn create_file(path: &Path, text: &str, private: bool, replace: bool) -> Outcome {
-    let failed = |error| environment_error(format!("cannot write `{}`: {error}", path.display()));
-    if let Some(folder) = path.parent() {
-        fs::create_dir_all(folder).map_err(failed)?;
+/// Writes a certificate and its private key, each given with its path, or neither of them. Returns
+/// the advice of [`keep_from_git`].
+pub fn save_pair(
+    (certificate, public): (&Path, &str),
+    (key, private): (&Path, &str),
+    replace: bool,
+) -> Outcome<Option<String>> {
+    check_replaceable(certificate, replace)?;
+    check_replaceable(key, replace)?;
+    let advice = keep_from_git(key);
+    files::write_pair([(certificate, Readers::Usual, public), (key, Readers::Owner, private)])?;
+    Ok(advice)
+}
+
+/// Fails if the file `path` exists, unless `replace` is set.
+fn check_replaceable(path: &Path, replace: bool) -> Outcome {
+    if replace || !path.exists() {
+        return Ok(());
     }
-    if replace && path.exists() {
-        // Overwriting the file would keep its old permissions.
-        fs::remove_file(path).map_err(failed)?;
-    }
-    let mut options = OpenOptions::new();
-    options.write(true).create_new(true);
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, if private { 0o600 } else { 0o644 });
-    let _ = private;
-    options.open(path).and_then(|mut file| file.write_all(text.as_bytes())).map_err(failed)
+    let problem = format!("cannot write `{}`: it exists already", path.display());
+    Err(environment_error(problem).help("add `--force` to replace it"))
 }
 
 /// Makes git ignore a private key: writes a `.gitignore` into its folder if there is none. An
@@ -63,11 +70,10 @@ pub fn keep_from_git(key: &Path) -> Option<String> {
                 let words = "or git may commit the private keys";
                 return Some(format!("add the line `{line}` to `{shown}`, {words}\n"));
             }
-            fs::write(&path, format!("{ignored}{line}\n"))
+            files::replace(&path, Readers::Usual, |out| writeln!(out, "{ignored}{line}"))
         }
         Err(error) if error.kind() == ErrorKind::NotFound => {
-            let made = fs::create_dir_all(folder);
-            made.and_then(|()| fs::write(&path, format!("{HEAD}{line}\n")))
+            files::replace(&path, Readers::Usual, |out| writeln!(out, "{HEAD}{line}"))
         }
         Err(error) => Err(error),
     };

@@ -14,7 +14,8 @@ use evc_options::Overrides;
 use evc_runtime::dynamic::Message;
 use evc_runtime::{Header, Schema, Value};
 
-use crate::failure::{Outcome, environment_error, input_error, write};
+use crate::failure::{Outcome, environment_error, input_error};
+use crate::files::write;
 use crate::output::Output;
 
 /// Loads a specification that is to be run, and prints its diagnostics.
@@ -107,6 +108,13 @@ fn absolute_path_string(path: &Path) -> Outcome<String> {
     Ok(path.to_string_lossy().into())
 }
 
+/// Fails if the parameters of `deployment` break a constraint of its `system`, as its nodes would.
+pub fn check_constraints(deployment: &Deployment, system: &System) -> Outcome {
+    let checked =
+        deployment.program(system)?.check_constraints(system, &deployment.analysis.sources);
+    checked.map_err(|problem| input_error(format!("{}: {problem}", deployment.config.file)))
+}
+
 /// A deployment with its lowered specification.
 pub struct Session {
     /// The deployment.
@@ -155,6 +163,11 @@ impl Session {
         let known: Vec<_> = outputs.iter().map(Header::to_string).collect();
         let help = evc_base::unknown_name_hint(text, "output", "outputs", &known);
         Err(input_error(format!("no output has the header `{text}`: {help}")))
+    }
+
+    /// Fails if the parameters break a constraint, or an assumption about them.
+    pub fn check_constraints(&self) -> Outcome {
+        check_constraints(&self.deployment, &self.system)
     }
 
     /// Builds the interpreter's program for the deployment.

@@ -83,23 +83,6 @@ pub fn error_with_exit_code(error: impl Display, exit_code: u8) -> Failure {
     if exit_code == 1 { input_error(error) } else { environment_error(error) }
 }
 
-/// Writes `text` to the file `path`, and creates its directory if necessary.
-pub fn write(path: &std::path::Path, text: &(impl AsRef<[u8]> + ?Sized)) -> Outcome {
-    write_with(path, |out| out.write_all(text.as_ref()))
-}
-
-/// Like [`write()`], for contents that a function writes piece by piece.
-pub fn write_with(
-    path: &std::path::Path,
-    write: impl FnOnce(&mut dyn Write) -> std::io::Result<()>,
-) -> Outcome {
-    let failed = |error| environment_error(format!("cannot write `{}`: {error}", path.display()));
-    if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
-        std::fs::create_dir_all(folder).map_err(failed)?;
-    }
-    std::fs::File::create(path).and_then(|mut file| write(&mut file)).map_err(failed)
-}
-
 /// Prints a failure to standard error, with its hint.
 pub fn print_error(reason: &Reason) {
     let Palette { bad, strong, .. } = terminal::errors_palette();

@@ -11,7 +11,8 @@ use std::path::{Path, PathBuf};
 use evc_api::{Deployment, Disk, Files, Host, Result, Style, conform, sim, verify};
 use evc_options::frontend::{Contents, Frontend, Program, SearchOptions, TimeLimit};
 
-use crate::failure::{Failure, write, write_with};
+use crate::failure::Failure;
+use crate::files::{Readers, write, write_with};
 use crate::host::{Deadline, Local, disk};
 use crate::output::{print, print_with};
 use crate::overwrite::Inputs;
@@ -50,7 +51,7 @@ impl Program for Local {
     }
 
     fn write_with(&self, path: &Path, contents: Contents<'_>) -> Result {
-        write_with(path, contents).map_err(Failure::into_error)
+        write_with(path, Readers::Usual, contents).map_err(Failure::into_error)
     }
 
     fn check_outputs(&self, inputs: &[PathBuf], outputs: &[&PathBuf]) -> Result {

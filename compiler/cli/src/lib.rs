@@ -14,6 +14,7 @@ mod cmd;
 mod credentials;
 mod deployment;
 mod failure;
+mod files;
 mod frontend;
 mod generated;
 mod host;

@@ -57,7 +57,7 @@ impl Site {
         self.start(
             name,
             env!("CARGO_BIN_EXE_blob-node"),
-            &[&options[..], &["--node", name]].concat(),
+            &[&options[..], &["--node", name, "--open"]].concat(),
         )
     }
 

@@ -67,11 +67,11 @@ async fn count(State(log): State<Log<Counters>>, Path(name): Path<String>) -> Re
 
 async fn serve() -> Result<(), Box<dyn Error>> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let usage = "usage: log-counter CONFIG NAME DATA HOST:PORT [--existing]";
+    let usage = "usage: log-counter CONFIG NAME DATA HOST:PORT [--found]";
     let ([config, name, data, address], options) = arguments.split_first_chunk().ok_or(usage)?;
     let start = match options {
-        [] => Start::Found,
-        [option] if option == "--existing" => Start::Existing,
+        [] => Start::Existing,
+        [option] if option == "--found" => Start::Found,
         _ => return Err(usage.into()),
     };
     // If the disk hangs, this exits with status 2, ten seconds after SIGTERM or Ctrl-C.

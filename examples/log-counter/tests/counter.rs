@@ -31,6 +31,7 @@ fn counts_survive_the_kill_of_all_servers() {
     let start = |name| {
         let mut command = Command::new(env!("CARGO_BIN_EXE_log-counter"));
         command.args(["cluster.toml", name, "data", http(name)]).current_dir(folder.path());
+        command.args((!folder.path().join("data").join(name).exists()).then_some("--found"));
         Server::start(name, &command, folder.path()).unwrap()
     };
     let mut expected = 0;
@@ -66,7 +67,7 @@ fn a_later_start_without_data_founds_no_cluster() {
     let folder = tempfile::tempdir().unwrap();
     let config = concat!(env!("CARGO_MANIFEST_DIR"), "/cluster.toml");
     let mut command = Command::new(env!("CARGO_BIN_EXE_log-counter"));
-    command.args([config, "s1", "data", "127.0.0.1:0", "--existing"]).current_dir(&folder);
+    command.args([config, "s1", "data", "127.0.0.1:0"]).current_dir(&folder);
     let error = String::from_utf8(command.output().unwrap().stderr).unwrap();
     assert!(error.contains("has no data of this member"), "{error}");
 }

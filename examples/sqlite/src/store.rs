@@ -46,7 +46,11 @@ impl Store {
     /// # Errors
     /// If SQLite fails.
     pub fn open(path: &Path) -> Result<Self> {
-        Self::new(Connection::open(path)?)
+        let connection = Connection::open(path)?;
+        // By default SQLite commits by deleting its journal, and does not sync the folder. A power
+        // loss could then undo a row that the node has acknowledged.
+        connection.pragma_update(None, "synchronous", "EXTRA")?;
+        Self::new(connection)
     }
 
     /// Uses an open connection, and creates the tables if they are missing.

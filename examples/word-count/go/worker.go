@@ -6,7 +6,6 @@ import (
 	"log"
 	"os"
 	"sort"
-	"strconv"
 	"strings"
 
 	"worker/dispatch"
@@ -20,11 +19,9 @@ func check(err error) {
 
 func main() {
 	if len(os.Args) < 2 {
-		log.Fatal("usage: worker PORT TEXT...")
+		log.Fatal("usage: worker SOCKET TEXT...")
 	}
-	port, err := strconv.Atoi(os.Args[1])
-	check(err)
-	client, err := dispatch.Connect(port)
+	client, err := dispatch.ConnectUnix(os.Args[1])
 	check(err)
 	defer client.Close()
 	check(client.Subscribe())

@@ -3,6 +3,8 @@
 #[cfg(test)]
 mod tests;
 
+use std::net::IpAddr;
+
 /// The maximum length of the path of a Unix socket, in bytes. Some systems do not allow longer
 /// paths.
 pub const SOCKET_PATH_BYTES_MAX: usize = 103;
@@ -11,6 +13,17 @@ pub const SOCKET_PATH_BYTES_MAX: usize = 103;
 /// `unix:/run/n1`. Returns `None` for `host:port`, even if the host is called `unix`.
 pub fn unix_socket_path(address: &str) -> Option<&str> {
     address.strip_prefix("unix:").filter(|path| path.starts_with('/'))
+}
+
+/// Returns whether `address` always refers to the local machine: it is a Unix socket, `localhost`
+/// or a loopback IP address.
+pub fn is_of_this_machine(address: &str) -> bool {
+    if unix_socket_path(address).is_some() {
+        return true;
+    }
+    let Some((host, _)) = address.rsplit_once(':') else { return false };
+    let bare = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')).unwrap_or(host);
+    host == "localhost" || bare.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
 }
 
 /// Returns a hint on how to correct `text` if it is not a valid address.

@@ -40,10 +40,10 @@ pub struct Document {
     pub format: Format,
     /// Whether every node starts with an event of header ``` ``evc boot`` ```.
     pub boot: bool,
-    /// Whether a node may restart with an empty state.
-    pub restart: bool,
-    /// Whether external locations may send only inputs; `None` if the file does not say.
-    pub only_inputs: Option<bool>,
+    /// Whether a node may restart with an empty state; `None` leaves that to `[environment]`.
+    pub restart: Option<bool>,
+    /// Whether external locations may send only inputs.
+    pub only_inputs: bool,
     /// The parts of an older version's state that an upgrade may discard.
     pub drop: Vec<String>,
     /// The locations that nodes reject permanently.
@@ -78,6 +78,8 @@ pub struct Document {
     pub failing: Vec<Word>,
     /// The table `[tls]`. Without it, connections are not encrypted.
     pub tls: Option<Tls>,
+    /// Whether the file has `tls = false`, which allows such connections between machines.
+    pub waives_tls: bool,
     /// The locations that sign messages, with their public keys.
     pub signers: Vec<(Word, Word)>,
     /// The path of the private keys, if it is not [`KEYS`].
@@ -99,8 +101,8 @@ impl Document {
         Self {
             format,
             boot: format == Format::Toml,
-            restart: true,
-            only_inputs: None,
+            restart: None,
+            only_inputs: true,
             drop: Vec::new(),
             retired: Vec::new(),
             guests: Vec::new(),
@@ -117,6 +119,7 @@ impl Document {
             environment: Failures::default(),
             failing: Vec::new(),
             tls: None,
+            waives_tls: false,
             signers: Vec::new(),
             keys: None,
             verify: Verify::default(),

@@ -33,6 +33,19 @@ impl Failures {
     /// The maximum clock drift, in percent.
     pub const DRIFT_MAX: u32 = 1_000;
 
+    /// Returns whether links may lose messages.
+    pub fn loses_messages(&self) -> bool {
+        self.drop.is_some_and(|count| count > 0)
+    }
+
+    /// Returns whether the node called `name` may crash and restart with its initial state.
+    pub fn restarts_fresh(&self, name: &str) -> bool {
+        let may_crash = self.crashes.as_ref().is_some_and(|Selection { count, nodes }| {
+            *count > 0 && nodes.as_ref().is_none_or(|nodes| nodes.iter().any(|node| node == name))
+        });
+        may_crash && !self.recovery.as_ref().is_some_and(|recovery| recovery.keeps_state(name))
+    }
+
     /// Returns these settings, with each unset key filled in from `other`.
     #[must_use]
     pub fn or(self, other: &Self) -> Self {
@@ -106,6 +119,14 @@ pub struct Recoveries {
     pub others_keep: bool,
     /// The named nodes, each with a flag for whether it keeps its state.
     pub nodes: Vec<(String, bool)>,
+}
+
+impl Recoveries {
+    /// Returns whether the node called `name` keeps its state.
+    pub fn keeps_state(&self, name: &str) -> bool {
+        let named = self.nodes.iter().rfind(|(node, _)| node == name);
+        named.map_or(self.others_keep, |(_, keeps)| *keeps)
+    }
 }
 
 impl FromStr for Recoveries {

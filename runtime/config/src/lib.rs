@@ -6,8 +6,8 @@
 //!
 //! ```toml
 //! boot = true                  # default: every node starts with an event ``evc boot``
-//! restart = true               # default: a node may start again, and has forgotten everything
-//! only-inputs = true           # default: clients may send any message, and nodes warn
+//! restart = false              # default: as [environment] says; no node rejoins without its state
+//! only-inputs = true           # default: nodes refuse other messages from clients
 //! drop = []                    # default: no part of an older version's state may be lost
 //! retired = []                 # default: nodes refuse no location for good
 //! keys = "keys/{name}.key"     # default: where the private keys of those that sign are
@@ -30,7 +30,7 @@
 //! header = "start"
 //! values = ["client", "p"]
 //! times = 2                    # default: "any"
-//! [environment]                # failures in `evc sim` and `evc verify`; nodes ignore them
+//! [environment]                # failures that the checks try, and that nodes may let happen
 //! crashes = ["p"]
 //! [signers]                    # public keys of Ed25519 of the locations that sign messages
 //! client = "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"
@@ -45,6 +45,8 @@
 //! [verify.expect]              # the verdict that a claim has to get
 //! answered = "violated"
 //! ```
+//!
+//! With `tls = false` in place of the table, nodes on several machines run without TLS.
 //!
 //! Paths are relative to the directory of the configuration, and `{name}` in a path stands for the
 //! name of a location. The order of the file is kept: nodes start, and initial messages arrive, in
@@ -70,7 +72,7 @@ mod tables;
 mod text;
 mod verify;
 
-pub use address::{SOCKET_PATH_BYTES_MAX, address_hint, unix_socket_path};
+pub use address::{SOCKET_PATH_BYTES_MAX, address_hint, is_of_this_machine, unix_socket_path};
 pub use document::{
     Client, Connection, Content, Declared, Document, Format, Given, Group, Header, KEYS, Message,
     Parameter, Tls,

@@ -22,6 +22,7 @@ use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
 use crate::encoding::{decode_file, decoded};
+use crate::{Failures, Places, is_of_this_machine};
 use evc_runtime::digest::hexadecimal;
 use evc_runtime::{Header, Loc, Schema, SchemaError, Tok, Value, text};
 
@@ -35,12 +36,12 @@ pub struct Config {
     pub file: String,
     /// Whether every node receives a boot message first.
     pub boot: bool,
-    /// Whether a node may restart. If not, the other nodes reject a restarted node, because it has
-    /// lost its state.
-    pub restart: bool,
-    /// Whether external locations may send only inputs; `None` if the file does
-    /// not say.
-    pub only_inputs: Option<bool>,
+    /// Whether links between nodes may lose messages, because `[environment]` allows that.
+    pub has_lossy_links: bool,
+    /// The nodes that may rejoin without their state, because `[environment]` allows that.
+    pub forgetful: Vec<Loc>,
+    /// Whether external locations may send only inputs.
+    pub only_inputs: bool,
     /// The parts of an older version's state that an upgrade may discard.
     pub drop: Vec<String>,
     /// The locations that nodes reject permanently.
@@ -61,11 +62,22 @@ pub struct Config {
     pub constructors: Vec<String>,
     /// The paths of the certificates, if connections use TLS.
     pub tls: Option<Tls>,
+    /// Whether connections between machines may do without TLS.
+    pub waives_tls: bool,
     /// The locations that sign messages, in the order of the file.
     pub signers: Vec<PublicKey>,
     /// The path of the signers' private keys, with `{name}` for the [name](file_name) of the
     /// location.
     pub keys: PathBuf,
+}
+
+/// Returns the nodes among `places` that may rejoin without their state. `restart` is the value of
+/// the key with that name.
+pub fn forgetful_nodes(places: &Places, environment: &Failures, restart: Option<bool>) -> Vec<Loc> {
+    let nodes = places.locations.iter().filter(|location| !location.external);
+    let nodes =
+        nodes.filter(|node| restart != Some(false) && environment.restarts_fresh(&node.name));
+    nodes.map(|node| Loc::new(&node.name)).collect()
 }
 
 /// The public key of a location that signs messages.
@@ -289,12 +301,24 @@ pub enum ConfigError {
     },
     /// The schema of the program does not list its inputs.
     #[error(
-        "`only-inputs` is set for `{file}`, but this program does not know which of its messages \
-         are inputs; generate its module again with this version of evc"
+        "this program does not know which of its messages are inputs; implement `Schema::inputs`, \
+         or accept all messages from clients with `only-inputs = false` in `{file}`"
     )]
     WithoutInputs {
         /// The configuration.
         file: String,
+    },
+    /// An address may belong to another machine, and anyone who reaches it could pose as a node.
+    #[error(
+        "the address {address} is not limited to this machine, and without TLS anyone who reaches \
+         it can pose as a node; run `evc certs` and add `[tls]` to `{file}`, or write `tls = false` \
+         in its first line if you trust the whole network"
+    )]
+    Unprotected {
+        /// The configuration.
+        file: String,
+        /// The address.
+        address: String,
     },
     /// The program was built without TLS.
     #[error(
@@ -411,6 +435,26 @@ impl Config {
     /// [`ConfigError::Invalid`] with everything that is wrong in the text.
     pub fn parse(file: &str, text: &str) -> Result<Self, ConfigError> {
         document::parse_config(file, text)
+    }
+
+    /// Checks that the connections to all locations use TLS, stay on this machine, or may do
+    /// without TLS.
+    ///
+    /// # Errors
+    /// [`ConfigError::Unprotected`] with the first address for which none of these holds.
+    pub fn check_protection(&self) -> Result<(), ConfigError> {
+        self.places.iter().try_for_each(|place| self.check_protection_of(&place.address))
+    }
+
+    /// Checks one `address` as [`Config::check_protection`] does.
+    ///
+    /// # Errors
+    /// [`ConfigError::Unprotected`] if connections to it would be open to other machines.
+    pub fn check_protection_of(&self, address: &str) -> Result<(), ConfigError> {
+        if self.tls.is_some() || self.waives_tls || is_of_this_machine(address) {
+            return Ok(());
+        }
+        Err(ConfigError::Unprotected { file: self.file.clone(), address: address.to_owned() })
     }
 
     /// Returns the configuration entry of `loc`, with its address, if the configuration lists it.

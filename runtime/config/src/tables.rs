@@ -5,7 +5,7 @@ use evc_base::{Diagnostic, FileId, Span};
 use crate::document::{
     Content, Declared, Document, Format, Given, Group, Header, KEYS, Message, Parameter, Tls,
 };
-use crate::failures::Failures;
+use crate::failures::{Failures, Selection};
 use crate::fields::{Field, File, Findings, Read, Table, missing_key_error, structure_error};
 use crate::guests::WILDCARD;
 use crate::text::{Text, Word};
@@ -19,8 +19,8 @@ mod suite;
 pub enum Reader {
     /// The compiler.
     Compiler,
-    /// A node. It ignores what is in `[verify]`, `[environment]` and `[[clients]]`, so that it
-    /// accepts the options of later versions.
+    /// A node. It ignores what is in `[verify]` and `[[clients]]`, so that it accepts the options
+    /// of later versions.
     Node,
 }
 
@@ -36,6 +36,10 @@ pub fn read(reader: Reader, file: FileId, text: &str) -> (Option<Document>, Vec<
     for field in toml.root_table().fields {
         let read = tables.read_section(field);
         tables.found.ok_or_report(read);
+    }
+    if tables.document.restart == Some(true) {
+        // Nodes may do only what the checks try.
+        tables.document.environment.crashes.get_or_insert(Selection { count: 1, nodes: None });
     }
     (Some(tables.document), tables.found.0)
 }
@@ -72,8 +76,8 @@ impl Tables {
         let array = || field.as_array().ok_or_else(|| field.expected_tables_error());
         match field.key {
             "boot" => self.document.boot = field.read_bool()?,
-            "restart" => self.document.restart = field.read_bool()?,
-            "only-inputs" => self.document.only_inputs = Some(field.read_bool()?),
+            "restart" => self.document.restart = Some(field.read_bool()?),
+            "only-inputs" => self.document.only_inputs = field.read_bool()?,
             "drop" => self.document.drop = read_drop_list(field)?,
             "retired" => {
                 self.document.retired = self.read_location_names(field, "retired = [\"s1\"]")?
@@ -96,9 +100,10 @@ impl Tables {
                 self.read_parameters(&table);
             }
             "messages" => self.read_each(array()?, Self::read_message),
+            "tls" if field.source_text() == "false" => self.document.waives_tls = true,
             "tls" => self.read_tls_table(&table()?),
             "signers" => self.document.signers.extend(string_entries(table()?)),
-            "verify" | "environment" if self.reader == Reader::Node => _ = table()?,
+            "verify" if self.reader == Reader::Node => _ = table()?,
             "clients" if self.reader == Reader::Node => _ = array()?,
             "verify" => self.read_verify_table(&table()?),
             "environment" => self.read_environment(&table()?),

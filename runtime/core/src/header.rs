@@ -59,6 +59,12 @@ impl Header {
         Self::new(["evc", "restarted"])
     }
 
+    /// The header of the message that a process sends to itself when it can never catch up with its
+    /// peers. Its node is then not ready.
+    pub fn behind() -> Self {
+        Self::new(["evc", "behind"])
+    }
+
     /// Returns whether this is the header [`Self::restarted`]. Like an action, that message cannot
     /// be sent.
     #[inline]

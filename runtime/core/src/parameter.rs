@@ -68,7 +68,8 @@ impl<'v> Values<'v> {
 #[macro_export]
 macro_rules! params {
     (
-        $Params:ident $(<$($Param:ident),+>)?;
+        $Params:ident $(<$($Param:ident),+>)?
+            $(with $params:ident $(where $what:literal { $holds:expr })+)?;
         $($field:ident $(as $name:literal)?: $ty:literal,)*
     ) => {
         impl $(<$($Param: $crate::Datum + $crate::Parameter),+>)? $Params $(<$($Param),+>)? {
@@ -79,7 +80,8 @@ macro_rules! params {
             /// Builds the parameters from `values`, which are in the order of [`Self::NAMES`].
             ///
             /// # Errors
-            /// A message that lists every value that is missing or has the wrong type.
+            /// A message that lists every value that is missing or has the wrong type, or the error
+            /// of [`Self::check_constraints`].
             pub fn from_values(
                 values: &[$crate::Value],
             ) -> ::core::result::Result<Self, ::std::string::String> {
@@ -87,7 +89,25 @@ macro_rules! params {
                 let _ = &mut values;
                 $(let $field = values.next($crate::named!($field $($name)?), $ty);)*
                 $crate::parameter::join_errors(&[$($field.as_ref().err()),*])?;
-                ::core::result::Result::Ok(Self { $($field: $field?),* })
+                let params = Self { $($field: $field?),* };
+                params.check_constraints()?;
+                ::core::result::Result::Ok(params)
+            }
+
+            /// Checks the constraints of the parameters, and the assumptions about them.
+            ///
+            /// # Errors
+            /// A message that names the first one that is false.
+            pub fn check_constraints(&self) -> ::core::result::Result<(), ::std::string::String> {
+                $(
+                    let $params = &$crate::Fixed::new(::core::clone::Clone::clone(self));
+                    let _ = $params;
+                    $($crate::parameter::require(
+                        $what,
+                        $crate::fault::attempt(|| ::core::result::Result::Ok($holds)),
+                    )?;)+
+                )?
+                ::core::result::Result::Ok(())
             }
         }
     };
@@ -99,6 +119,18 @@ macro_rules! params {
 pub fn join_errors(errors: &[Option<&String>]) -> Result<(), String> {
     let errors: Vec<&str> = errors.iter().flatten().map(|error| error.as_str()).collect();
     if errors.is_empty() { Ok(()) } else { Err(errors.join("; ")) }
+}
+
+/// Returns an error unless the constraint or assumption `what` has evaluated to true.
+#[doc(hidden)]
+pub fn require(what: &str, holds: Result<bool, crate::Fault>) -> Result<(), String> {
+    match holds {
+        Ok(true) => Ok(()),
+        Ok(false) => Err(format!(
+            "{what} is false. Every check assumes it, so give the parameters values that fulfil it"
+        )),
+        Err(fault) => Err(format!("{what} cannot be evaluated: {fault}")),
+    }
 }
 
 /// Expands to the evml name of a field: the given literal, or else the field's Rust name.

@@ -4,6 +4,8 @@
 //! and have a label that depends on no Rust path. So `evc send`, `evc log` and gateways can handle
 //! them without the program that uses them.
 
+#[cfg(feature = "serde")]
+mod faithful;
 #[cfg(test)]
 mod tests;
 
@@ -127,8 +129,8 @@ impl Datum for Bytes {
 ///
 /// Nodes never decode the JSON, so `T` may move, be renamed, or gain fields with
 /// `#[serde(default)]` without an upgrade. Equality, order and digest are computed from the JSON
-/// text. Equal values that contain a `HashMap` may have different texts, so do not use them as
-/// keys.
+/// text, in which the keys of maps are sorted. Equal values that contain a `HashSet` may have
+/// different texts, so do not use them as keys.
 pub struct Encoded<T> {
     json: Arc<str>,
     content: PhantomData<fn() -> T>,
@@ -148,13 +150,14 @@ impl<T> Encoded<T> {
     /// Encodes a value. This needs the cargo feature `serde`.
     ///
     /// # Errors
-    /// If the value has no JSON form, such as a map whose keys are not strings.
+    /// If JSON cannot give the value back: it has a map whose keys are not strings or numbers, a
+    /// float that is not finite, or a `Some` around what JSON writes as `null`.
     #[cfg(feature = "serde")]
     pub fn new(content: &T) -> serde_json::Result<Self>
     where
         T: serde::Serialize,
     {
-        serde_json::to_string(content).map(Self::from_json)
+        serde_json::to_string(&faithful::Faithful(content)).map(Self::from_json)
     }
 
     /// Decodes the value. This needs the cargo feature `serde`.

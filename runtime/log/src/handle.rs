@@ -56,12 +56,16 @@ pub(crate) fn config_for_node(config: &Config, host: &str, at: Loc) -> Result<Co
     let is_other =
         |place: &&Place| !place.external && ![host, at.name()].contains(&place.loc.name());
     let mut places: Vec<Place> = config.places.iter().filter(is_other).cloned().collect();
+    // The driver runs inside the member, so nothing connects to its address.
+    let own_address = own.address.clone();
     places.push(Place { loc: at, ..own });
-    places.push(Place { loc: application_loc(), address: String::new(), external: true });
+    places.push(Place { loc: application_loc(), address: own_address, external: true });
     Ok(Config {
         places,
         boot: false,
-        restart: false,
+        // Raft repeats its messages, and takes a member without its state as a new one.
+        has_lossy_links: true,
+        forgetful: Vec::new(),
         parameters: Vec::new(),
         type_parameters: Vec::new(),
         messages: Vec::new(),

@@ -171,22 +171,35 @@ impl<M: StateMachine> Log<M> {
     }
 
     /// Writes the state of this member to a file, from which a new cluster can
-    /// [begin](crate::Start::Restore), and returns the index of its last command. After a
-    /// successful [`read`](Self::read), the file has all earlier commands.
+    /// [begin](crate::Start::Restore), and returns the index of its last command. The file has all
+    /// commands that were answered before the call, at any member.
     ///
     /// `path` always holds a complete file, either the old or a new backup, even if the future is
     /// dropped. If calls at this member overlap, the newest of their states is kept.
     ///
-    /// A backup normally needs no majority. The exception is a member that has applied no command
-    /// of its cluster. It may be new or have lost its disk, so it first does a read, which confirms
-    /// that it has missed nothing.
-    ///
     /// # Errors
     /// If the file cannot be written, the member has stopped, a peer disputes its commands, or it
-    /// needs a majority and reaches none. An existing file at `path` is then unchanged.
+    /// reaches no majority. An existing file at `path` is then unchanged.
     pub async fn backup(&self, path: impl AsRef<Path>) -> Result<u64, Failure> {
         let path = path.as_ref().to_owned();
+        let read = self.member.read(|_| ()).await;
+        read.map_err(|error| {
+            let why = format!("this member cannot confirm that it has all commands: {error}");
+            Failure::for_file(&path)(std::io::Error::other(why))
+        })?;
         self.member.write_backup(path).await
+    }
+
+    /// Writes a [backup](Self::backup) of what this member has applied, which may lack answered
+    /// commands. This is for a cluster that has lost its majority.
+    ///
+    /// Only a member that has applied no command of its cluster needs a majority. It may be new or
+    /// have lost its disk, so it first does a read, which confirms that it has missed nothing.
+    ///
+    /// # Errors
+    /// As for [`backup`](Self::backup).
+    pub async fn local_backup(&self, path: impl AsRef<Path>) -> Result<u64, Failure> {
+        self.member.write_backup(path.as_ref().to_owned()).await
     }
 
     /// Applies the addresses of a changed configuration, and reads the certificates again. Services

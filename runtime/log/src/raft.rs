@@ -69,7 +69,10 @@ pub struct Params<Cmd: Datum = Value, ValueType: Datum = Value> {
 }
 
 evc_runtime::params! {
-    Params<Cmd, ValueType>;
+    Params<Cmd, ValueType> with params
+        where "the constraint of the parameter `inherited` (`raft-server.evml:22`)" { Spec::<_, _>::new(params).inherited_holds() }
+        where "the constraint of the parameter `batch` (`raft-server.evml:45`)" { Spec::<_, _>::new(params).batch_holds() }
+        where "the constraint of the parameter `window` (`raft-server.evml:49`)" { Spec::<_, _>::new(params).window_holds() };
     same_cmd: "Cmd -> Cmd -> Bool",
     same_value: "Value -> Value -> Bool",
     initial: "Value",
@@ -2377,6 +2380,15 @@ impl<Cmd: Datum, ValueType: Datum> std::ops::Deref for Spec<Cmd, ValueType> {
 
 impl<Cmd: Datum, ValueType: Datum> Spec<Cmd, ValueType> {
     fn new(params: &Fixed<Params<Cmd, ValueType>>) -> Self { Self(params.clone()) }
+
+    /// The function `inherited-holds`. (`raft-server.evml:22`)
+    fn inherited_holds(&self) -> bool { self.inherited >= 0 }
+
+    /// The function `batch-holds`. (`raft-server.evml:45`)
+    fn batch_holds(&self) -> bool { self.batch >= 1 }
+
+    /// The function `window-holds`. (`raft-server.evml:49`)
+    fn window_holds(&self) -> bool { self.window >= 1 }
 
     /// The function `empty_log`. (`raft-server.evml:243`)
     fn empty_log(&self, index: i64, term: i64) -> Log<Cmd> {

@@ -1,8 +1,8 @@
 //! Tracks whether the peers of a node admit it or exclude it.
 //!
-//! A node with a data folder is *admitted* after its `inquiry`, and handles nothing before. It is
-//! *excluded* when a peer shows that the node has lost its state, or is retired. Then it marks its
-//! folder, and neither handles nor sends a message again, in this start or a later one.
+//! A node is *admitted* after its `inquiry`, and handles nothing before. It is *excluded* when a
+//! peer shows that the node has lost its state, or is retired. Then it neither handles nor sends a
+//! message again. If its data folder has a state, it marks that folder for its later starts.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -34,13 +34,27 @@ pub(crate) struct DataFolder {
     pub refusal: Option<String>,
 }
 
-/// The reason why a node waits until all its peers have confirmed its data folder.
+/// The reason why a node waits until all its peers have confirmed its state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Unconfirmed {
     /// The folder is a copy, so it may be an old one.
     Copy,
     /// The folder of a founder is new, so it may replace a lost one.
+    Founder,
+    /// A node with a closed directory has no state, in memory or in a new folder. It may have had
+    /// one before.
     New,
+}
+
+/// How a starting node asks its peers whether it has lost state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Inquiry {
+    /// The node does not ask, because it cannot lose state, or may do so.
+    None,
+    /// The node asks each peer once, and goes on without those that are down.
+    Once,
+    /// The node waits for all peers, for this reason.
+    All(Unconfirmed),
 }
 
 /// The admission state of one node.
@@ -48,11 +62,14 @@ pub(crate) struct Admission {
     at: Loc,
     counters: Arc<Counters>,
     folder: Option<DataFolder>,
+    /// The starts of a node without a data folder.
+    single_start: Starts,
+    inquiry: Inquiry,
     /// The number of peers that must report a lost state before the node is excluded.
     witnesses_needed: usize,
     answers: Mutex<Answers>,
     admitted: Arc<SetOnce<()>>,
-    exclusion: SetOnce<()>,
+    exclusion: SetOnce<String>,
 }
 
 #[derive(Default)]
@@ -67,28 +84,43 @@ struct Answers {
     exclusion_reason: Option<String>,
 }
 
+/// Returns how many nodes of `config` may be Byzantine: fewer than a third, if nodes sign their
+/// messages.
+pub(crate) fn liars_max(config: &Config) -> usize {
+    let is_node = |loc| config.internal().any(|node| node == loc);
+    let signs = config.signers.iter().any(|signer| is_node(signer.loc));
+    if signs { config.internal().count().saturating_sub(1) / 3 } else { 0 }
+}
+
 impl Admission {
     /// Creates the admission state of a starting node.
-    pub fn new(config: &Config, reporter: &Reporter, folder: Option<DataFolder>) -> Self {
-        // Nodes that sign may be Byzantine. Fewer than a third of them are, and their reports alone
-        // must not exclude an honest node.
-        let signs =
-            config.signers.iter().any(|signer| config.internal().any(|it| it == signer.loc));
-        let liars_max = if signs { config.internal().count().saturating_sub(1) / 3 } else { 0 };
+    pub fn new(
+        config: &Config,
+        reporter: &Reporter,
+        folder: Option<DataFolder>,
+        has_process: bool,
+    ) -> Self {
+        let inquiry = match &folder {
+            Some(DataFolder { unconfirmed: Some((reason, _)), .. }) => Inquiry::All(*reason),
+            Some(_) => Inquiry::Once,
+            None if !has_process || config.forgetful.contains(&reporter.at) => Inquiry::None,
+            None => Inquiry::All(Unconfirmed::New),
+        };
         let admission = Self {
             at: reporter.at,
             counters: Arc::clone(&reporter.counters),
-            admitted: Arc::new(SetOnce::new_with(folder.is_none().then_some(()))),
+            admitted: Arc::new(SetOnce::new_with((inquiry == Inquiry::None).then_some(()))),
             folder,
-            witnesses_needed: liars_max + 1,
+            single_start: Starts::single(),
+            inquiry,
+            // The reports of Byzantine nodes alone must not exclude an honest one.
+            witnesses_needed: liars_max(config) + 1,
             answers: Mutex::default(),
             exclusion: SetOnce::new(),
         };
-        if let Some(folder) = &admission.folder {
-            admission.counters.readiness().set(Unready::Unconfirmed, true);
-            if let Some(reason) = &folder.refusal {
-                admission.exclude(reason);
-            }
+        admission.counters.readiness().set(Unready::Unconfirmed, inquiry != Inquiry::None);
+        if let Some(reason) = admission.folder().and_then(|folder| folder.refusal.as_ref()) {
+            admission.exclude(reason);
         }
         admission
     }
@@ -98,9 +130,25 @@ impl Admission {
         self.folder.as_ref()
     }
 
-    /// Returns the record of the node's starts, if it has a data folder.
-    pub fn starts(&self) -> Option<&Starts> {
-        self.folder().map(|folder| &folder.starts)
+    /// Returns the record of the node's starts.
+    pub fn starts(&self) -> &Starts {
+        self.folder().map_or(&self.single_start, |folder| &folder.starts)
+    }
+
+    /// How the node asks its peers.
+    pub fn inquiry(&self) -> Inquiry {
+        self.inquiry
+    }
+
+    /// Returns whether the node starts without a state, and its peers have not admitted it yet. If
+    /// they exclude it, it has nothing to keep, and its program ends.
+    pub fn is_new(&self) -> bool {
+        self.inquiry == Inquiry::All(Unconfirmed::New) && !self.admitted.initialized()
+    }
+
+    /// Returns why the node is excluded, if it is.
+    pub fn exclusion_reason(&self) -> Option<&str> {
+        self.exclusion.get().map(String::as_str)
     }
 
     /// Returns a cell that is set when the node is admitted.
@@ -173,6 +221,7 @@ impl Admission {
         };
         // The note is written first, so a node that has reported its exclusion cannot forget it.
         if !self.is_excluded()
+            && !self.is_new()
             && let Some(folder) = self.folder.as_ref()
             && let Err(error) = folder.note_writer.write(Note::Refusal, reason.clone().into()).await
         {
@@ -203,11 +252,15 @@ impl Admission {
 
     /// Excludes the node, and reports that once.
     fn exclude(&self, reason: &str) {
-        if self.exclusion.set(()).is_ok() {
+        if self.exclusion.set(reason.to_owned()).is_ok() {
             let readiness = self.counters.readiness();
             let is_retired = reason.contains(RETIRED);
             readiness.set(if is_retired { Unready::Retired } else { Unready::LostState }, true);
             readiness.set(Unready::Unconfirmed, false);
+            if self.is_new() {
+                // The error with which the program ends has the reason.
+                return;
+            }
             let remedy = match self.folder.as_ref() {
                 Some(folder) if !is_retired => {
                     let mark = folder.path.join(Note::Refusal.name());

@@ -3,6 +3,7 @@
 mod builder;
 mod error;
 mod foreground;
+mod initial;
 mod open;
 mod reload;
 mod signals;
@@ -14,7 +15,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use evc_runtime::upgrade::Table;
-use evc_runtime::{Header, Loc, Process, Schema};
+use evc_runtime::{Header, Loc, Process, Schema, Value};
 use evc_store::Note;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
@@ -23,25 +24,26 @@ use tracing::{info, warn};
 use self::reload::Check;
 use self::signals::survive_file_size_limit;
 use self::start::{ClientRecovery, Start};
-use crate::admission::Admission;
+use crate::admission::{Admission, Unconfirmed, liars_max};
 use crate::background::Background;
 use crate::clients::client::{ClientError, client_security};
 use crate::clients::companion::{Companion, Outbound};
 use crate::clients::embedded::{ClientSetup, EmbeddedClient, Sender};
 use crate::clients::gateway::{self, Gateways};
-use crate::config::{Config, ConfigError, Problem};
+use crate::config::Config;
 use crate::connection::LocalDialer;
 use crate::directory::{Address, Directory};
 use crate::handshake::{AcceptPolicy, Hello, MessageId, RestartGuard};
 use crate::inbox::{Inbox, InboxSender, LocalSender, inbox};
 use crate::inputs::InputRule;
-use crate::journal::inquiry::confirm_folder_with_peers;
+use crate::journal::inquiry::{Witnesses, confirm_state_with_peers};
 use crate::journal::restart_notes::RestartNotes;
 use crate::journal::restore::Restorer;
-use crate::journal::{CompanionHandle, DataError, Predecessor};
+use crate::journal::{CompanionHandle, DataError, Opening, Predecessor};
 use crate::node::actions::Actions;
 use crate::node::destination::{Destinations, LocalChannel};
 use crate::node::{Durability, Node};
+use crate::receipts::Receipts;
 use crate::report::counters::Counters;
 use crate::report::inspect::{self, Inspector};
 use crate::report::metrics::{self, MetricSources};
@@ -49,15 +51,17 @@ use crate::report::observe::{Observer, Reporter};
 use crate::report::recorder::Recorder;
 use crate::report::streams;
 use crate::signing::unverified::ProcessCopier;
-use crate::signing::{self, PublicKeys, Signer, Verifier};
+use crate::signing::{PublicKeys, Signer, Verifier};
+use crate::socket::local::{LocalAddress, LocalSocket};
 use crate::socket::{Acceptor, bind_tcp};
 use crate::stop::{Stopper, Stopping};
 use crate::transport::certificates::Certificates;
-use crate::transport::link::LinkContext;
+use crate::transport::link::{Backpressure, Congestion, LinkContext};
 use crate::transport::listener::{ConnectionSource, Listener};
-use crate::transport::routes::Routes;
+use crate::transport::routes::{Repetition, Routes};
 use crate::transport::security::Security;
 use crate::versions::Versions;
+use crate::versions::parameters::Parameters;
 
 pub use builder::ClusterBuilder;
 pub use error::RunError;
@@ -97,9 +101,7 @@ impl Options {
 pub struct Cluster<P: Process, S: Schema<Msg = P::Msg>> {
     stopper: Stopper,
     directory: Directory,
-    /// Whether the nodes are founding members, so that a new data folder needs the confirmation of
-    /// all peers.
-    is_founder: bool,
+    joining: Joining,
     /// The check that a configuration must pass when SIGHUP reloads it.
     check_reload: Check,
     certificates: Certificates,
@@ -163,10 +165,22 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Prepared<P, S> {
     }
 }
 
+/// The terms on which the nodes of a run join their peers.
+#[derive(Default)]
+struct Joining {
+    /// Whether the nodes are founding members, so that a new data folder needs the confirmation of
+    /// all peers.
+    is_founder: bool,
+    /// Whether nodes without a state start without the peers that are down.
+    without_peers: bool,
+    /// The parameters that may have other values at peers and in data folders.
+    changing: Vec<String>,
+}
+
 /// The settings of a run that [`Options`] does not have.
 struct Setup<'l> {
     directory: Directory,
-    is_founder: bool,
+    joining: Joining,
     predecessor: Option<Predecessor>,
     /// The Byzantine nodes.
     liars: &'l [Loc],
@@ -180,7 +194,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         schema: S,
         nodes: Vec<(Loc, Option<P>)>,
         options: Options,
-        Setup { directory, is_founder, predecessor, liars, check_reload }: Setup<'_>,
+        Setup { directory, joining, predecessor, liars, check_reload }: Setup<'_>,
     ) -> Result<Self, RunError> {
         if nodes.is_empty() {
             return Err(RunError::NoNodes { file: config.file.clone() });
@@ -189,6 +203,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             && let Some(address) = options.listen.as_ref()
         {
             return Err(RunError::Listen(address.clone()));
+        }
+        if let Some(address) = &options.listen {
+            config.check_protection_of(address)?;
+        }
+        let is_parameter = |name: &String| config.parameters.iter().any(|it| it.name == *name);
+        if let Some(name) = joining.changing.iter().find(|name| !is_parameter(name)) {
+            return Err(RunError::NoParameter { file: config.file.clone(), name: name.clone() });
         }
         if options.trace.is_some() && options.data.is_some() {
             return Err(RunError::TraceWithData);
@@ -209,7 +230,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let mut cluster = Self {
             stopper,
             directory,
-            is_founder,
+            joining,
             check_reload,
             certificates: Certificates::default(),
             nodes: Vec::new(),
@@ -227,7 +248,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             recorder,
         };
         let here: Vec<Loc> = nodes.iter().map(|(loc, _)| *loc).collect();
-        let initial = load_initial_messages(config, &*schema, &here)?;
+        let initial = initial::load_initial_messages(config, &*schema, &here)?;
         for (loc, process) in nodes {
             let boot = config.boot.then(|| schema.boot());
             let posted = initial.iter().filter(|(to, _)| *to == loc).map(|(_, msg)| msg.clone());
@@ -244,23 +265,35 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     fn load_start_state(
         &mut self,
         config: &Config,
-        schema: &S,
         at: Loc,
         process: Option<P>,
         first: Vec<P::Msg>,
         options: &Options,
+        receipts: Option<Arc<Receipts>>,
     ) -> Result<(Start<P>, Arc<Versions>), DataError> {
+        let schema = &*self.schema;
         let predecessor = self.predecessor.as_ref();
+        let directory = &self.directory;
+        let Joining { is_founder, changing, .. } = &self.joining;
         let mut start = match (options.data.as_deref(), process) {
             (Some(folder), Some(process)) => {
                 let restorer = Restorer { at, config, schema, process, predecessor };
+                let if_new = if directory.is_open() {
+                    is_founder.then_some(Unconfirmed::Founder)
+                } else {
+                    (!config.forgetful.contains(&at)).then_some(Unconfirmed::New)
+                };
+                // The application of an open node computes its parameters.
+                let changing = (!directory.is_open()).then_some(&changing[..]);
                 let stopping = self.stopper.stop_signal();
-                Start::open(folder, restorer, first, &self.directory, self.is_founder, stopping)?
+                let opening = Opening { directory, if_new, changing, receipts, stopping };
+                Start::open(folder, restorer, first, opening)?
             }
             (_, process) => Start::new(process, first, self.first),
         };
-        let directory = &self.directory;
-        let node = upgrade::Node { at, directory, table: Table::of(schema), predecessor };
+        let table = Table::of(schema);
+        let parameters = Parameters::of(config, changing);
+        let node = upgrade::Node { at, directory, table, parameters, predecessor };
         let versions = Arc::new(node.resolve_versions(&mut start, &self.keys)?);
         Ok((start, versions))
     }
@@ -290,14 +323,41 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         self.certificates.add(&security, &reporter.counters);
         let (sender, inbox) = inbox();
         let (local_dialer, local) = LocalDialer::new();
-        let started = self.load_start_state(config, schema, loc, process, first, options);
+        let has_folder = options.data.is_some() && process.is_some();
+        let restart = evc_runtime::schema::restart(&**schema).filter(|_| has_folder);
+        let is_reliable = self.has_reliable_links(config, restart.is_some());
+        let receipts = Arc::new(Receipts::new(has_folder));
+        let journal_receipts = is_reliable.then(|| Arc::clone(&receipts));
+        let started = self.load_start_state(config, loc, process, first, options, journal_receipts);
         let (mut start, versions) = started.map_err(|source| RunError::Data { loc, source })?;
         if let Some(journal) = &start.journal {
             journal.register_metrics(&reporter.counters);
         }
         let link_context = LinkContext { versions: Arc::clone(&versions), signer: signer.clone() };
         let (admission, restart_guard) = admission_and_restart_guard(config, &reporter, &mut start);
-        let policy = self.accept_policy(config, loc, restart_guard);
+        let policy = AcceptPolicy {
+            fingerprint,
+            at: loc,
+            known: config.locations(),
+            restart_guard,
+            acknowledging_run: is_reliable.then_some(start.message_id.run),
+        };
+        // A forgetful peer may have handled a message in an earlier life, and cannot say so.
+        start.unacknowledged.retain(|to, window| {
+            let is_repeated = is_reliable && !config.forgetful.contains(to);
+            if !is_repeated && !window.messages.is_empty() {
+                warn!(
+                    "{loc}: its last messages to {to} may be lost, because `[environment]` allows \
+                     losses, or a restart of that node without its state"
+                );
+            }
+            is_repeated && self.directory.is_node(*to)
+        });
+        let repetitions = start.unacknowledged.iter().map(|(to, window)| {
+            let count = window.messages.len() as u64;
+            (*to, Repetition { count, dropped_before: window.dropped_before })
+        });
+        let congestion = Congestion::default();
         let hello = policy.outgoing_hello(start.message_id);
         // Journals and traces contain every message, so all signatures must be verified at once.
         let keeps_all = start.journal.is_some() || reporter.wants_events();
@@ -317,6 +377,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             reporter: reporter.clone(),
             stopping: self.stopper.stop_signal(),
             defers_verification: schema.has_signed_values() && !keeps_all,
+            receipts,
+            congestion: congestion.clone(),
         };
         let routes = Routes {
             directory: self.directory.clone(),
@@ -324,17 +386,23 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             security,
             link_context,
             admission: Arc::clone(&admission),
-            connects_early: !config.restart || start.journal.is_some(),
+            // A node without a process has no state to lose, so its peers need not know its run.
+            connects_early: start.process.is_some(),
+            backpressure: is_reliable
+                .then(|| Backpressure { congestion, has_liars: liars_max(config) > 0 }),
+            repetitions: repetitions.collect(),
             numbers: start.counts.next_numbers(),
             local_dialers: BTreeMap::new(),
         };
         let signs = schema.has_signed_values() || !config.signers.is_empty();
         let has_fast_path = !signs && options.data.is_none() && options.trace.is_none();
-        let restart = start.journal.as_ref().and_then(|_| evc_runtime::schema::restart(&**schema));
         let node = Node {
             has_fast_path,
             restart: restart.clone().filter(|_| start.has_restarted),
-            durability: restart.map(Durability::new),
+            durability: restart.filter(|_| !is_reliable).map(Durability::new),
+            unacknowledged: start.unacknowledged,
+            behind_messages: [false, true]
+                .map(|is_behind| schema.message(&Header::behind(), &Value::Bool(is_behind)).ok()),
             reporter,
             process: start.process,
             schema: Arc::clone(schema),
@@ -372,11 +440,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         Ok(Prepared { node, listener, local_dialer, first, recovery })
     }
 
-    /// Returns the conditions under which the node `at` accepts connections from peers.
-    fn accept_policy(&self, config: &Config, at: Loc, restart_guard: RestartGuard) -> AcceptPolicy {
-        let fingerprint = self.schema.fingerprint();
-        let known = config.locations();
-        AcceptPolicy { fingerprint, at, known, restart_guard }
+    /// Returns whether the links between the nodes of `config` are reliable. A single node has
+    /// none, so if it `handles_restarts` with a data folder, it need not store every event.
+    fn has_reliable_links(&self, config: &Config, handles_restarts: bool) -> bool {
+        let keeps_barriers = handles_restarts && config.internal().count() == 1;
+        !config.has_lossy_links && !self.directory.is_open() && !keeps_barriers
     }
 
     /// Creates the reporter for the node `at`.
@@ -441,16 +509,19 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         config: &Config,
         gateways: &Gateways,
     ) -> Result<(), RunError> {
-        if let Some(address) = gateways.inspection {
-            let failed = |source| RunError::Inspection { address, source };
-            let socket = bind_tcp(&address.to_string()).await.map_err(failed)?;
-            // The system has chosen the port if the address has port 0.
-            info!("states are at http://{}/state", socket.local_addr().map_err(failed)?);
-            let socket = socket.into_std().map_err(failed)?;
-            self.inspection =
-                Some(inspect::serve_state_endpoints(socket, self.inspector()).map_err(failed)?);
+        gateways.check_access()?;
+        if let Some(address) = &gateways.inspection {
+            let failed = |source| RunError::Inspection { address: address.to_string(), source };
+            let socket = LocalSocket::bind(address).await.map_err(failed)?;
+            match socket.address().map_err(failed)? {
+                LocalAddress::Loopback(port) => info!("states are at http://{port}/state"),
+                LocalAddress::Unix(path) => info!("states are at /state of the socket `{path}`"),
+            }
+            let secret = gateways.secret_at(address);
+            let served = inspect::serve_state_endpoints(socket, secret, self.inspector());
+            self.inspection = Some(served.map_err(failed)?);
         }
-        for (&at, &address) in &gateways.addresses {
+        for (&at, address) in &gateways.addresses {
             let client = self.client(config, at).await.map_err(|error| match error {
                 ClientError::Config(error) => RunError::Config(error),
                 ClientError::Bind { loc, address, source } => {
@@ -458,8 +529,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
                 }
                 other => RunError::System(std::io::Error::other(other)),
             })?;
-            let bound =
-                gateway::Server::bind(config, at, address, client, &gateways.type_parameters);
+            let bound = gateway::Server::bind(config, at, address, client, gateways);
             let failed = |source| RunError::Bind { loc: at, address: address.to_string(), source };
             self.gateways.push((at, bound.await.map_err(failed)?));
         }
@@ -545,8 +615,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     /// been sent. Queued messages are then written, for at most [`crate::link::FLUSH_TIME_MAX`].
     ///
     /// # Errors
-    /// If a node ends by itself, because it cannot keep its state on disk, or because of a bug in
-    /// this program; the others are stopped.
+    /// If a node ends by itself, because it cannot keep its state on disk, has lost its state, or
+    /// because of a bug in this program; the others are stopped.
     pub async fn run(self) -> Result<(), RunError> {
         let mut tasks = JoinSet::new();
         let mut places = BTreeMap::new();
@@ -555,7 +625,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let local_dialers = self.local_dialers();
         let fast = self.nodes.iter().filter(|prepared| prepared.node.has_fast_path);
         let node_senders: BTreeMap<Loc, _> = fast
-            .map(|prepared| (prepared.node.reporter.at, prepared.listener.inbox.node_sender()))
+            .map(|Prepared { node, listener, .. }| {
+                (node.reporter.at, listener.inbox.node_sender(node.routes.backpressure.is_some()))
+            })
             .collect();
         for Prepared { mut node, listener, first, .. } in self.nodes {
             let loc = node.reporter.at;
@@ -571,7 +643,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
                 client.cloned().map(LocalChannel::Client).or(node_sender)
             });
             let peers = node.routes.to_all_peers().into_iter().filter(|(peer, _)| !peer.external);
-            let peers = peers.map(|(_, route)| route).collect();
+            let witnesses = Witnesses {
+                routes: peers.map(|(_, route)| route).collect(),
+                guard: listener.policy.restart_guard.clone(),
+                may_be_missing: self.joining.without_peers,
+            };
             let directory = self.directory.clone();
             let queues = Arc::clone(&node.link_queues);
             let counters = Arc::clone(&node.reporter.counters);
@@ -581,6 +657,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             let admission = Arc::clone(&node.admission);
             note_writers.extend(admission.folder().map(|folder| folder.note_writer.clone()));
             let stopping = node.stopping.clone();
+            let stopper = self.stopper.clone();
             let listening = async move {
                 // To its peers, an excluded node looks like one that has stopped.
                 let listening = async {
@@ -592,15 +669,22 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
                 };
                 let keeping =
                     persist_directory_changes(loc, &directory, &admission, stopping.clone());
-                tokio::join!(
-                    listening,
-                    keeping,
-                    confirm_folder_with_peers(&admission, peers, stopping)
-                );
-                Ok(())
+                let asking = async {
+                    confirm_state_with_peers(&admission, witnesses, stopping).await;
+                    let reason = admission.exclusion_reason().filter(|_| admission.is_new());
+                    let Some(reason) = reason else { return Ok(()) };
+                    stopper.stop();
+                    Err(RunError::LostState { loc, reason: reason.to_owned() })
+                };
+                let ((), (), asked) = tokio::join!(listening, keeping, asking);
+                asked
+            };
+            let running = async move {
+                let stopped = node.run(first).await;
+                stopped.map_err(|source| RunError::Data { loc, source: DataError::Store(source) })
             };
             places.insert(tasks.spawn(listening).id(), loc);
-            places.insert(tasks.spawn(node.run(first)).id(), loc);
+            places.insert(tasks.spawn(running).id(), loc);
         }
         for (loc, gateway) in self.gateways {
             let serving = async {
@@ -623,7 +707,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             let loc = *places.get(&id).expect("every task belongs to a location");
             let error = match ended {
                 Ok((_, Ok(()))) => continue,
-                Ok((_, Err(source))) => RunError::Data { loc, source: DataError::Store(source) },
+                Ok((_, Err(error))) => error,
                 Err(source) => RunError::Panicked { loc, source },
             };
             self.stopper.stop();
@@ -640,46 +724,6 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     }
 }
 
-/// Returns the initial messages of `config`, and signs the signed values in those that go to the
-/// nodes in `here`. Warns about messages that have no effect, and about missing keys.
-fn load_initial_messages<S: Schema>(
-    config: &Config,
-    schema: &S,
-    here: &[Loc],
-) -> Result<Vec<(Loc, S::Msg)>, ConfigError> {
-    let file = &config.file;
-    let mut initial = config.messages(schema)?;
-    let input_rule = InputRule::from_config(config, schema)?;
-    for ((_, msg), written) in initial.iter().zip(&config.messages) {
-        let refused = |error| config.at(written.line, Problem::Negative(format!("{error}")));
-        input_rule.enforce_initial(schema, msg).map_err(refused)?;
-    }
-    if schema.authenticates() && config.signers.is_empty() {
-        warn!(
-            "`{file}` has no table [signers]: messages are sent without signatures, and \
-             `'verify` recognises none; `evc keys` makes keys"
-        );
-        initial = initial.into_iter().map(|(to, msg)| (to, schema.mark(msg, false))).collect();
-    }
-    if schema.has_signed_values() && config.signers.is_empty() {
-        warn!(
-            "`{file}` has no table [signers]: messages with signed values are lost; `evc keys` \
-             makes keys"
-        );
-    } else if schema.has_signed_values() {
-        for (_, msg) in initial.iter().filter(|(to, _)| here.contains(to)) {
-            signing::sign_initial_message(config, schema, msg)?;
-        }
-    }
-    for (to, msg) in &initial {
-        if config.place(*to).is_some_and(|place| place.external) {
-            let header = schema.header(msg);
-            warn!("the initial message {header:?} to {to} has no effect: {to} is external");
-        }
-    }
-    Ok(initial)
-}
-
 /// Creates the admission state of a starting node, and the guard that detects restarts of its
 /// peers.
 fn admission_and_restart_guard<P: Process>(
@@ -687,18 +731,14 @@ fn admission_and_restart_guard<P: Process>(
     reporter: &Reporter,
     start: &mut Start<P>,
 ) -> (Arc<Admission>, RestartGuard) {
-    let guard = RestartGuard::new(config.internal(), config.restart);
-    let Some(RestartNotes { folder, peers }) = start.restart_notes.take() else {
-        return (Arc::new(Admission::new(config, reporter, None)), guard);
-    };
-    let note_writer = folder.note_writer.clone();
-    let admission = Admission::new(config, reporter, Some(folder));
-    let guard = guard.into_durable(
-        &start.counts.next_received,
-        peers,
-        note_writer,
-        admission.admission_signal(),
-    );
+    let mut guard = RestartGuard::new(config.internal(), &config.forgetful);
+    let mut data_folder = None;
+    if let Some(RestartNotes { folder, peers }) = start.restart_notes.take() {
+        guard = guard.into_durable(&start.counts.next_received, peers, folder.note_writer.clone());
+        data_folder = Some(folder);
+    }
+    let admission = Admission::new(config, reporter, data_folder, start.process.is_some());
+    let guard = guard.waiting_for(admission.admission_signal());
     (Arc::new(admission), guard)
 }
 

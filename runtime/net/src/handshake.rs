@@ -5,8 +5,7 @@
 //! ```text
 //! offset  bytes  what
 //!      0      4  magic: the characters `evml`
-//!      4      2  protocol version: 6 with an open directory, 5 from a node with a data folder to a
-//!                node, otherwise 4
+//!      4      2  protocol version: 6 with an open directory, 7 from a node to a node, otherwise 4
 //!      6     16  fingerprint of the specification's messages (`Schema::fingerprint`)
 //!     22      8  run of the dialling side, a random number that it keeps until it ends
 //!     30      8  sequence number of the first message on this connection, within that run
@@ -19,14 +18,18 @@
 //! 41+n+m     33  version info
 //! 74+n+m      8  in version 6: the number of its cluster (`cluster`), or 0
 //! 82+n+m    2+k  in version 6: the length k of its address, and the address
+//! 74+n+m         in version 7: the terms of the link (`terms`)
 //! ```
+//!
+//! A node of evc 0.1.3 refuses version 7. The connecting side then tries version 5, which has no
+//! terms.
 //!
 //! The *version info* has three parts: one byte for the node's stage in a switch, the digest of its
 //! specification's version, and the digest of the version before. 0 is an unknown version.
 //!
 //! Messages are counted from 0 without gaps, so the run and the number identify every message.
-//! Traces use this, and a node skips the messages of another node that it has already received. If
-//! the configuration forbids restarts, the run also reveals a restarted peer.
+//! Traces use this, and a node skips the messages of another node that it has already received. The
+//! run also reveals a peer that has restarted without its state.
 //!
 //! The part after the version may differ in other versions. The accepting side answers:
 //!
@@ -53,9 +56,10 @@
 //!
 //! A connection that does not start with the magic is closed without an answer. After an
 //! acceptance, the connecting side sends [frames](crate::frame), and the accepting side sends
-//! nothing until the connecting side ends its half of the connection. When the node has accepted
-//! every frame, the accepting side answers with the byte [`TAKEN`] and closes. A connection that
-//! ends without this byte may have lost messages. Both sides limit the handshake to five seconds.
+//! its acknowledgements. If it has promised none, it sends nothing until the connecting side ends
+//! its half of the connection. When the node has accepted every frame, it then answers with the
+//! byte [`TAKEN`] and closes. A connection that ends without this byte may have lost messages. Both
+//! sides limit the handshake to five seconds.
 //!
 //! The fingerprint distinguishes honest nodes with different specifications. It is no protection:
 //! anyone who can connect can impersonate any location, unless the configuration has a table
@@ -67,6 +71,7 @@ mod challenge;
 mod cluster;
 mod error;
 mod restart_guard;
+mod terms;
 #[cfg(test)]
 mod tests;
 #[cfg(feature = "tls")]
@@ -93,18 +98,22 @@ pub(crate) use error::RETIRED;
 pub use error::{HANDSHAKE_TIME_MAX, HandshakeError};
 pub(crate) use restart_guard::Peers;
 pub use restart_guard::{MessageId, RestartGuard};
+pub(crate) use terms::Terms;
 
 /// The first bytes of a connection.
 pub const MAGIC: [u8; 4] = *b"evml";
 
-/// The version of the protocol that nodes speak.
+/// The version of the protocol that clients and nodes speak with each other.
 pub const VERSION: u16 = 4;
 
-/// The protocol version with a challenge, which nodes with a data folder use towards other nodes.
+/// The protocol version with a challenge, which is the newest that the nodes of evc 0.1.3 speak.
 const CHALLENGED: u16 = 5;
 
 /// The protocol version of nodes with an open directory.
 pub(crate) const OPEN: u16 = 6;
+
+/// The protocol version with [`Terms`], which nodes speak with each other.
+const WITH_TERMS: u16 = 7;
 
 /// The byte with which the accepting side confirms all frames.
 pub const TAKEN: u8 = 1;
@@ -156,6 +165,8 @@ pub struct AcceptPolicy {
     pub known: Vec<Loc>,
     /// The guard that detects peers that have restarted and lost their state.
     pub restart_guard: RestartGuard,
+    /// The run of this side, if it acknowledges the messages of reliable links.
+    pub acknowledging_run: Option<u64>,
 }
 
 impl AcceptPolicy {
@@ -196,6 +207,21 @@ pub(crate) struct Negotiated {
     /// Whether the connection began with a check for a stale data folder, and may carry gap frames.
     pub is_challenged: bool,
     pub purpose: Purpose,
+    /// The terms of the connecting side. Those of a client ask for nothing.
+    pub terms: Terms,
+    /// The run of the accepting side, if it acknowledges the messages of this connection.
+    pub acknowledging_run: Option<u64>,
+}
+
+/// What a node tells another node about itself when it connects.
+#[derive(Clone, Copy)]
+pub(crate) struct Credentials<'s> {
+    /// The starts with which the node answers the challenge.
+    pub starts: &'s Starts,
+    /// The number of the first message that the node has not sent to this peer yet.
+    pub next: u64,
+    /// The terms; `None` for a peer of evc 0.1.3.
+    pub terms: Option<Terms>,
 }
 
 /// Performs the connecting side of the handshake, for an endpoint that knows only the fingerprint
@@ -211,19 +237,21 @@ pub async fn dial(
     initiate(stream, hello, &versions, Purpose::Messages, None).await.map(drop)
 }
 
-/// Performs the connecting side of the handshake. If `starts` is given, also answers the peer's
-/// challenge, which tests for a stale data folder.
+/// Performs the connecting side of the handshake. With `credentials`, also answers the peer's
+/// challenge, which tests for lost state.
 pub(crate) async fn initiate(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     hello: Hello,
     versions: &Versions,
     purpose: Purpose,
-    starts: Option<&Starts>,
+    credentials: Option<Credentials<'_>>,
 ) -> Result<Negotiated, HandshakeError> {
-    let is_challenged = starts.is_some();
+    let is_challenged = credentials.is_some();
     let open = versions.directory.as_ref().filter(|directory| directory.is_open());
+    let terms = credentials.and_then(|credentials| credentials.terms).filter(|_| open.is_none());
     let version = match open {
         Some(_) => OPEN,
+        None if terms.is_some() => WITH_TERMS,
         None if is_challenged => CHALLENGED,
         None => VERSION,
     };
@@ -237,6 +265,9 @@ pub(crate) async fn initiate(
             // A node that has retired itself has no address.
             push_text(&mut bytes, &directory.address(hello.from).unwrap_or_default());
         }
+        if let Some(terms) = terms {
+            terms.push(&versions.parameters, &mut bytes);
+        }
         write_and_flush(stream, &bytes).await?;
         let mut table = Arc::clone(&versions.table);
         let mut answer = read_answer(stream, version, hello).await?;
@@ -249,16 +280,21 @@ pub(crate) async fn initiate(
             return Err(HandshakeError::Answer);
         }
         let version_info = read_version_info(stream).await?;
+        let acknowledging_run = match terms {
+            Some(_) => terms::read_acknowledging_run(stream).await?,
+            None => None,
+        };
+        let terms = terms.unwrap_or_default();
         versions
             .check_peer_version(hello.to, version_info)
             .map_err(HandshakeError::Incompatible)?;
-        if let Some(starts) = starts {
-            answer_challenge(stream, hello, starts).await?;
+        if let Some(credentials) = credentials {
+            answer_challenge(stream, hello, credentials).await?;
         }
-        if needs_record && stream.read_u8().await? != TAKEN {
+        if (needs_record || terms.introduces) && stream.read_u8().await? != TAKEN {
             return Err(HandshakeError::Answer);
         }
-        Ok(Negotiated { version_info, table, is_challenged, purpose })
+        Ok(Negotiated { version_info, table, is_challenged, purpose, terms, acknowledging_run })
     })
     .await
 }
@@ -268,10 +304,10 @@ pub(crate) async fn initiate(
 async fn answer_challenge(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     hello: Hello,
-    starts: &Starts,
+    Credentials { starts, next, .. }: Credentials<'_>,
 ) -> Result<(), HandshakeError> {
     let witnessed = challenge::read_challenge(stream).await?;
-    if starts.covers_witnessed(hello.to, witnessed, hello.first.number) {
+    if starts.covers_witnessed(hello.to, witnessed, next) {
         return Ok(
             write_and_flush(stream, &challenge::encode_start_id(Some(starts.current()))).await?
         );
@@ -283,8 +319,8 @@ async fn answer_challenge(
 
 /// Ends an inquiry by telling the peer that its run ID is now on disk here.
 pub(crate) async fn confirm_run_recorded(stream: &mut (impl AsyncWrite + Unpin)) {
-    // Ignore errors. Only a founder waits for this byte, and asks again without it; other peers
-    // have closed the connection already.
+    // Ignore errors. A peer that needs this byte notices that it is missing; other peers have
+    // closed the connection already.
     drop(write_and_flush(stream, &[TAKEN]).await);
 }
 
@@ -321,6 +357,11 @@ async fn read_answer(
     }
 }
 
+/// Returns whether `error` comes from a node of evc 0.1.3, which has refused a hello with terms.
+pub(crate) fn is_refusal_of_terms(error: &HandshakeError) -> bool {
+    matches!(error, HandshakeError::Refused { theirs: ..WITH_TERMS, ours: WITH_TERMS, .. })
+}
+
 /// Performs the accepting side of the handshake, for an endpoint that knows only its own message
 /// types. Returns the peer's hello if `proof` confirms its location. A peer that speaks the
 /// protocol but is rejected is told the reason.
@@ -352,7 +393,7 @@ pub(crate) async fn respond(
         let their_version = read_magic_and_version(stream).await;
         // The answer has the peer's version, if that is known here.
         let version = match their_version {
-            Ok(their_version @ (CHALLENGED | OPEN)) => their_version,
+            Ok(their_version @ (CHALLENGED | OPEN | WITH_TERMS)) => their_version,
             _ => VERSION,
         };
         let checked = match their_version {
@@ -363,9 +404,12 @@ pub(crate) async fn respond(
         };
         let mut answer = encode_magic_and_version(version);
         match &checked {
-            Ok(_) => {
+            Ok((_, negotiated)) => {
                 answer.push(ACCEPTED);
                 push_version_info(&mut answer, versions.version_info());
+                if version == WITH_TERMS {
+                    terms::push_acknowledging_run(&mut answer, negotiated.acknowledging_run);
+                }
             }
             Err(HandshakeError::UnwantedTls) => answer = TLS_REFUSAL.to_vec(),
             Err(error) if error.is_refusal() => push_refusal(&mut answer, &error.reason_for_peer()),
@@ -409,7 +453,7 @@ async fn check_hello(
     let (understood, ours) = if directory.is_open() {
         (&[OPEN][..], OPEN)
     } else {
-        (&[VERSION, CHALLENGED][..], VERSION)
+        (&[VERSION, CHALLENGED, WITH_TERMS][..], VERSION)
     };
     if !understood.contains(&their_version) {
         return Err(HandshakeError::Version { theirs: their_version, ours });
@@ -425,8 +469,15 @@ async fn check_hello(
     };
     let purpose = Purpose::from_number(stream.read_u8().await?).filter(is_supported);
     let purpose = purpose.ok_or(HandshakeError::Magic)?;
+    let version_info = read_version_info(stream).await?;
+    let (terms, different_parameter) = match their_version {
+        WITH_TERMS => Terms::read(stream, &versions.parameters).await?,
+        _ => (Terms::default(), None),
+    };
     let negotiated = Negotiated {
-        version_info: read_version_info(stream).await?,
+        version_info,
+        terms,
+        acknowledging_run: policy.acknowledging_run.filter(|_| terms.wants_acknowledgements),
         table: Arc::clone(&versions.table),
         is_challenged: their_version >= CHALLENGED && purpose != Purpose::Bulk,
         purpose,
@@ -494,6 +545,9 @@ async fn check_hello(
     versions
         .check_peer_version(from, negotiated.version_info)
         .map_err(HandshakeError::Incompatible)?;
+    if let Some(name) = different_parameter {
+        return Err(HandshakeError::Parameter(name));
+    }
     let hello = Hello { fingerprint, from, to: policy.at, first };
     if is_bulk {
         return Ok((hello, negotiated));
@@ -501,7 +555,9 @@ async fn check_hello(
     if versions.directory.is_some() && directory.is_node(from) {
         policy.restart_guard.track(from);
     }
-    if negotiated.purpose != Purpose::Inquiry {
+    if negotiated.purpose == Purpose::Inquiry {
+        policy.restart_guard.notice_inquiry();
+    } else {
         policy.restart_guard.wait_until_admitted().await;
     }
     if negotiated.is_challenged {

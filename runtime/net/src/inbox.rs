@@ -23,19 +23,21 @@ use std::task::{Context, Poll, Waker};
 use evc_runtime::Loc;
 use tokio::sync::Notify;
 use tokio::task::yield_now;
+use tokio::time::Instant;
 
 use crate::handshake::MessageId;
 use crate::queue::{Loss, QUEUE_BYTES_MAX, Room};
 use crate::report::metrics::Gauge;
 use crate::signing::unverified::Unverified;
 use crate::signing::values::ValueSignature;
+use crate::socket::PEER_TIMEOUT;
 
 /// How many messages may wait for one node before it stops reading. It takes them all at once, and
 /// the same number may arrive while it handles them.
 pub const INBOX_MAX: usize = 1024;
 
 /// How many messages of one node may wait for another node of its program. Two nodes that send more
-/// to each other in one event lose some, so this is far more than a link's queue holds.
+/// to each other in one event yield in vain, so this is far more than a lossy link's queue holds.
 pub(crate) const LOCAL_MESSAGES_MAX: usize = 32 * INBOX_MAX;
 
 /// The total size of a node's messages at which the node stops reading.
@@ -190,9 +192,9 @@ impl<M> InboxSender<M> {
     }
 
     /// Returns a bounded sender, with which one node of the same program delivers to a node's
-    /// inbox.
-    pub fn node_sender(&self) -> NodeSender<M> {
-        NodeSender { shared: Arc::clone(&self.0), usage: Usage::default() }
+    /// inbox. If it `is_reliable`, it exceeds its bounds rather than lose a message.
+    pub fn node_sender(&self, is_reliable: bool) -> NodeSender<M> {
+        NodeSender { shared: Arc::clone(&self.0), is_reliable, usage: Usage::default() }
     }
 }
 
@@ -235,6 +237,7 @@ impl<M> Clone for LocalSender<M> {
 /// The sender with which a node hands messages over to another node of its program.
 pub(crate) struct NodeSender<M> {
     shared: Arc<Shared<M>>,
+    is_reliable: bool,
     usage: Usage,
 }
 
@@ -247,13 +250,15 @@ struct Usage {
     /// the total length of their encodings.
     messages: usize,
     bytes: usize,
+    /// When the sender first exceeded its limits, if it has since the last refill.
+    exceeded: Option<Instant>,
 }
 
 impl Usage {
     /// Counts messages that are handed over, with the length of their encodings.
     fn add<M>(&mut self, waiting: &mut Waiting<M>, messages: usize, bytes: usize) {
         if self.refills != waiting.refills {
-            *self = Self { refills: waiting.refills, messages: 0, bytes: 0 };
+            *self = Self { refills: waiting.refills, ..Self::default() };
         }
         self.messages += messages;
         self.bytes += bytes;
@@ -311,7 +316,8 @@ impl<M> NodeSender<M> {
     }
 
     /// Delivers a message. While there is no room, yields to other tasks, but at most `turns`
-    /// times, because the receiver may be waiting for the sender.
+    /// times, because the receiver may be waiting for the sender. A reliable sender then gets new
+    /// room, unless the receiver has taken nothing for [`PEER_TIMEOUT`].
     pub async fn send(
         &mut self,
         from: (Loc, MessageId),
@@ -328,13 +334,18 @@ impl<M> NodeSender<M> {
                 Err(PushError::Closed) => return Err(Loss::Stopped),
             }
         }
-        Err(Loss::QueueFull)
+        let exceeded = *self.usage.exceeded.get_or_insert_with(Instant::now);
+        if !self.is_reliable || exceeded.elapsed() >= PEER_TIMEOUT {
+            return Err(Loss::QueueFull);
+        }
+        (self.usage.messages, self.usage.bytes) = (0, 0);
+        self.push(from, waiting, bytes).map_err(|_| Loss::Stopped)
     }
 }
 
 impl<M> Clone for NodeSender<M> {
     fn clone(&self) -> Self {
-        Self { shared: Arc::clone(&self.shared), usage: Usage::default() }
+        Self { shared: Arc::clone(&self.shared), usage: Usage::default(), ..*self }
     }
 }
 

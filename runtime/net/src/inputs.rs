@@ -1,21 +1,16 @@
 //! The rule that external locations send only inputs.
 //!
-//! Verification assumes that a client sends only inputs, and no negative number as a `Nat`. With
-//! `only-inputs = true` in the configuration, a listener rejects any other message, and a client
-//! does not send it. Without that key, a listener accepts the message and warns once. The rule is
-//! not part of the handshake or of a data folder, so the nodes of a cluster can adopt it one by
-//! one.
+//! Verification assumes that a client sends only inputs, and no negative number as a `Nat`. So a
+//! listener rejects any other message, and a client does not send it, unless the configuration has
+//! `only-inputs = false`.
 
 mod naturals;
 #[cfg(test)]
 mod tests;
 pub(crate) mod types;
 
-use std::sync::atomic::{AtomicBool, Ordering};
-
 use evc_base::quoted_list;
-use evc_runtime::{Header, Loc, Schema};
-use tracing::warn;
+use evc_runtime::{Header, Schema};
 
 use self::naturals::Naturals;
 use crate::config::{Config, ConfigError};
@@ -47,17 +42,9 @@ fn list_inputs(inputs: &[Header]) -> String {
     if names.is_empty() { "the specification has none".to_owned() } else { quoted_list(&names) }
 }
 
-/// What a location does with a message that breaks the `only-inputs` rule.
-enum Reaction {
-    Accept,
-    /// Accept the message, but warn once. The flag records that the warning has been logged.
-    Warn(AtomicBool),
-    Refuse,
-}
-
 /// The rule that clients send only inputs, as one location applies it.
 pub(crate) struct InputRule {
-    reaction: Reaction,
+    is_enforced: bool,
     inputs: Vec<Header>,
     naturals: Naturals,
 }
@@ -69,59 +56,25 @@ impl InputRule {
     /// If the configuration requires the rule, and the schema does not list its inputs.
     pub fn from_config(config: &Config, schema: &impl Schema) -> Result<Self, ConfigError> {
         let inputs = schema.inputs();
-        let reaction = match (config.only_inputs, &inputs) {
-            (Some(true), Some(_)) => Reaction::Refuse,
-            (Some(true), None) => {
-                return Err(ConfigError::WithoutInputs { file: config.file.clone() });
-            }
-            (None, Some(_)) => Reaction::Warn(AtomicBool::new(false)),
-            (None, None) | (Some(false), _) => Reaction::Accept,
-        };
+        if config.only_inputs && inputs.is_none() {
+            return Err(ConfigError::WithoutInputs { file: config.file.clone() });
+        }
         Ok(Self {
-            reaction,
+            is_enforced: config.only_inputs,
             inputs: inputs.into_iter().flatten().cloned().collect(),
             naturals: Naturals::from_schema(schema, &config.type_parameters),
         })
     }
 
-    /// Checks a message that the location `at` receives from the client `from`. A violation is an
-    /// error if the configuration requires the rule, and otherwise causes at most one warning.
-    #[inline]
-    pub fn check_received<S: Schema>(
-        &self,
-        at: Loc,
-        from: Loc,
-        schema: &S,
-        msg: &S::Msg,
-    ) -> Result<(), InputError> {
-        if let Reaction::Warn(has_warned) = &self.reaction
-            && !has_warned.load(Ordering::Relaxed)
-            && let Err(error) = self.check(schema, msg)
-            && !has_warned.swap(true, Ordering::Relaxed)
-        {
-            warn!(
-                "{at}: a message from the client {from} is accepted, although verdicts exclude \
-                 it: {error}; `only-inputs = true` in the configuration refuses such messages"
-            );
-        }
-        self.enforce(schema, msg)
-    }
-
     /// Checks that an external location may send `msg`, if the configuration requires the rule.
     pub fn enforce<S: Schema>(&self, schema: &S, msg: &S::Msg) -> Result<(), InputError> {
-        match self.reaction {
-            Reaction::Refuse => self.check(schema, msg),
-            Reaction::Accept | Reaction::Warn(_) => Ok(()),
-        }
+        if self.is_enforced { self.check(schema, msg) } else { Ok(()) }
     }
 
     /// Checks that an initial message has no negative `Nat`, if the configuration requires the
     /// rule. An initial message need not be an input, because `evc verify` reads it, too.
     pub fn enforce_initial<S: Schema>(&self, schema: &S, msg: &S::Msg) -> Result<(), InputError> {
-        match self.reaction {
-            Reaction::Refuse => self.check_naturals(schema, msg),
-            Reaction::Accept | Reaction::Warn(_) => Ok(()),
-        }
+        if self.is_enforced { self.check_naturals(schema, msg) } else { Ok(()) }
     }
 
     /// Checks that `msg` is an input without a negative `Nat`, regardless of the configuration.

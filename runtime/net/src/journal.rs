@@ -25,6 +25,7 @@ mod writer;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::path::Path;
+use std::sync::Arc;
 use std::time::Duration;
 
 use evc_runtime::trace::live::Sent;
@@ -34,15 +35,19 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 use tracing::{info, warn};
 
+use crate::admission::Unconfirmed;
 use crate::config::file_name;
 use crate::directory::Directory;
 use crate::handshake::MessageId;
+use crate::queue::QUEUE_BYTES_MAX;
+use crate::receipts::Receipts;
 use crate::report::counters::Counters;
 use crate::report::instruments::Instrument;
 use crate::stop::Stopping;
 use crate::versions::lineage::Lineage;
 use barriers::{Barrier, Offsets};
 use entry::Entry;
+use head::Head;
 use restart_notes::RestartNotes;
 use restore::{Restored, Restorer};
 use snapshot::{MessageCounts, Snapshot};
@@ -118,6 +123,24 @@ pub(crate) struct Journal<M> {
     /// The number of entries since the last snapshot. `bytes` is their total length.
     since: u64,
     bytes: usize,
+    /// The length of the messages that a replay of the log would put into windows again.
+    sent_bytes: usize,
+    /// Where the journal reports which received messages are durable, if links are reliable.
+    receipts: Option<Arc<Receipts>>,
+    /// For each batch that is being written, its last entry, and the next message of each sender.
+    unsynced_receipts: VecDeque<(u64, BTreeMap<Loc, MessageId>)>,
+}
+
+/// How a node opens its data folder.
+pub(crate) struct Opening<'o> {
+    pub directory: &'o Directory,
+    /// Why the node waits for all its peers if the folder is new; `None` if it does not.
+    pub if_new: Option<Unconfirmed>,
+    /// The parameters that may differ from those in the folder; `None` for all.
+    pub changing: Option<&'o [String]>,
+    /// The receipts of the node's listener, if its links are reliable.
+    pub receipts: Option<Arc<Receipts>>,
+    pub stopping: Stopping,
 }
 
 /// The journal and the state of a node, as recovered from its data folder.
@@ -143,9 +166,7 @@ pub(crate) struct Reopened<P: Process> {
 pub(crate) fn open_and_recover<P: Process, S: Schema<Msg = P::Msg>>(
     folder: &Path,
     restorer: Restorer<'_, P, S>,
-    directory: &Directory,
-    is_founder: bool,
-    stopping: Stopping,
+    Opening { directory, if_new, changing, receipts, stopping }: Opening<'_>,
 ) -> Result<Reopened<P>, DataError> {
     let at = restorer.at;
     let schema = restorer.schema;
@@ -160,7 +181,15 @@ pub(crate) fn open_and_recover<P: Process, S: Schema<Msg = P::Msg>>(
     let storage = restorer.process.storage();
     let Restored { mut snapshot, head, lineage, repeated, takeover } =
         restorer.restore(&shown, &kept, None)?;
-    let has_barriers = schema::restart(schema).is_some();
+    if let (Some(changing), Some(last), 1..) = (changing, kept.logs.last(), snapshot.events) {
+        let last = Head::from_bytes(&last.head).map_err(|it| DataError::unreadable(&shown, it))?;
+        let changed = last.changed_parameters(&head).map(str::to_owned);
+        let names: Vec<String> = changed.filter(|name| !changing.contains(name)).collect();
+        if !names.is_empty() {
+            return Err(DataError::Parameters { folder: shown, names });
+        }
+    }
+    let has_barriers = schema::restart(schema).is_some() && receipts.is_none();
     if takeover.is_some() || !has_barriers {
         // Close the epoch, since no restart event is owed: a migrated state needs none, and only a
         // log with barriers can have lost events.
@@ -184,18 +213,18 @@ pub(crate) fn open_and_recover<P: Process, S: Schema<Msg = P::Msg>>(
     }
     let numbers = snapshot.counts.next_numbers();
     // A node that has handled an event was admitted, even if its folder has lost the note about it.
-    let is_founding = is_founder && snapshot.events == 0;
+    let if_new = if_new.filter(|_| snapshot.events == 0);
     let restart_notes = stored.record_start(
         at,
         &folder,
         &numbers,
         store.note_writer(),
-        is_founding,
+        if_new,
         stopping.clone(),
     )?;
     let is_new = kept.run.is_none();
     if is_new {
-        info!("{at}: keeps its state in `{shown}`");
+        info!("{at}: begins anew, and keeps its state in `{shown}`");
     } else {
         info!(
             "{at}: goes on after {} events, restored from `{shown}` in {} ms",
@@ -234,6 +263,9 @@ pub(crate) fn open_and_recover<P: Process, S: Schema<Msg = P::Msg>>(
         has_lengths,
         since: if takeover.is_some() { 0 } else { repeated },
         bytes: if takeover.is_some() { 0 } else { batches.map(Vec::len).sum() },
+        sent_bytes: 0,
+        receipts,
+        unsynced_receipts: VecDeque::new(),
     };
     journal.append_barrier();
     let has_taken_over = takeover.is_some();
@@ -338,6 +370,23 @@ impl<M> Journal<M> {
         }
     }
 
+    /// Iterates over the messages to `to` that are held back.
+    pub fn held_for(&self, to: Loc) -> impl Iterator<Item = &M> {
+        self.held.iter().filter_map(move |(_, held)| match held {
+            Held::Message(destination, msg, _) if *destination == to => Some(msg),
+            Held::Message(..) | Held::Gap(..) | Held::Call(_) => None,
+        })
+    }
+
+    /// Lets the listener acknowledge the messages whose events have become durable.
+    pub fn report_receipts(&mut self) {
+        let Some(receipts) = &self.receipts else { return };
+        let is_synced = |(entry, _): &mut (u64, _)| *entry <= self.writer.synced_entries();
+        while let Some((_, next_received)) = self.unsynced_receipts.pop_front_if(is_synced) {
+            receipts.record_durable(&next_received);
+        }
+    }
+
     /// Returns whether the buffer holds a barrier, or entries that a message waits for.
     pub fn is_urgent(&self) -> bool {
         self.is_urgent
@@ -365,19 +414,29 @@ impl<M> Journal<M> {
             }
             self.backlog_bytes += self.buffer.len();
             self.appended = self.entries;
+            if self.receipts.is_some() {
+                self.unsynced_receipts.push_back((self.entries, self.counts.next_received.clone()));
+            }
             let room = Vec::with_capacity(self.buffer.len());
             self.writer.append(std::mem::replace(&mut self.buffer, room), self.entries);
         }
         (self.is_urgent, self.due) = (false, None);
     }
 
+    /// Counts a message of `bytes` bytes to another node.
+    pub fn count_sent_bytes(&mut self, bytes: usize) {
+        self.sent_bytes += if self.receipts.is_some() { bytes } else { 0 };
+    }
+
     /// Returns whether a snapshot should replace the log now.
     pub fn needs_snapshot(&self) -> bool {
-        if !self.is_stored || self.since <= EVENTS_MAX && self.bytes <= BYTES_MAX {
+        let has_sent_much = self.sent_bytes > QUEUE_BYTES_MAX / 2;
+        let is_long = self.since > EVENTS_MAX || self.bytes > BYTES_MAX || has_sent_much;
+        if !self.is_stored || !is_long {
             return false;
         }
         let (progress, last) = self.writer.snapshot_status();
-        progress == Progress::Written && self.bytes > last
+        progress == Progress::Written && self.bytes + self.sent_bytes > last
     }
 
     /// Returns whether all entries that were handed to the writer are durable.
@@ -407,7 +466,7 @@ impl<M> Journal<M> {
         state: impl FnOnce(BTreeMap<Loc, Vec<u8>>) -> Vec<u8> + Send + 'static,
     ) {
         self.flush_buffer();
-        (self.since, self.bytes) = (0, 0);
+        (self.since, self.bytes, self.sent_bytes) = (0, 0, 0);
         let saving = self.writer.begin_snapshot();
         let Some(CompanionHandle { at, ask }) = client else {
             saving.finish(|| state(BTreeMap::new()));

@@ -36,7 +36,9 @@
 //! | hello | the first message of a handshake |
 //! | table | the message types of one version of a specification; its hash is the *fingerprint* |
 //! | gap | a frame that stands for lost messages, so that later ones keep their numbers |
-//! | challenge | a peer's test that a node's data folder is not stale |
+//! | window | the frames of a reliable link that its peer has not acknowledged |
+//! | forgetful | a node that the configuration allows to rejoin without its state |
+//! | challenge | a peer's test that a node has not lost state |
 //! | inquiry | the challenges that a starting node asks for; after them, it is *admitted* |
 //! | journal | the write-ahead log of a node's events, with its snapshots |
 //! | head | the header of a log file: the version and the parameters that wrote it |
@@ -58,8 +60,9 @@
 //! | `versions` | the versions that a node works with, and the translation of their messages |
 //! | `starts`, `note_writer`, `handshake` | the starts of a node, and their check by its peers |
 //! | `report` | outputs, logs, traces, metrics and states, none of which blocks a node |
-//! | `inbox`, `admission` | the messages that wait for a node, and the exclusion of a stale node |
-//! | `transport` | TLS, routes, links that reconnect, and listeners that keep the order |
+//! | `inbox`, `receipts` | the messages that wait for a node, and those that it may acknowledge |
+//! | `admission` | the exclusion of a node that has lost state |
+//! | `transport` | TLS, routes, links that reconnect and repeat, and listeners that keep order |
 //! | `journal` | the log of events, and takeovers |
 //! | `node` | the loop of a node, with its timers, actions and destinations |
 //! | `clients` | all kinds of clients, calls with replies, the switch, and tests of clients |
@@ -92,6 +95,7 @@ mod node;
 mod note_writer;
 pub mod program;
 mod queue;
+mod receipts;
 mod report;
 pub mod signing;
 mod socket;

@@ -4,10 +4,10 @@
 //! are any, the initial messages in the order of the configuration, then arriving messages.
 //! Resulting messages go to the links. A message to the node itself goes to a separate unbounded
 //! queue, so that a node never waits for itself, even if its inbox is full. The node alternates
-//! between that queue and the inbox, so neither blocks the other; while that queue is long, the
-//! node handles the whole queue between two messages from the inbox, so that peers cannot make the
-//! queue grow. If no message waits, the node takes an action that the process offers (`actions`); a
-//! busy node does so after each [`EVENTS_IN_A_ROW`] events.
+//! between that queue and the inbox, so neither blocks the other. While that queue is long, the two
+//! take longer turns, so that peers cannot make the queue grow, and it cannot starve the inbox.
+//! If no message waits, the node takes an action that the process offers (`actions`); a busy node
+//! does so after each [`EVENTS_IN_A_ROW`] events.
 //!
 //! A deadline that is due precedes every other event. If handling it causes a run-time error, the
 //! node handles nothing more.
@@ -24,6 +24,7 @@ mod peers;
 mod post;
 mod record;
 pub(crate) mod timers;
+mod windows;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
@@ -31,7 +32,7 @@ use std::sync::Arc;
 
 use evc_runtime::effects::Send;
 use evc_runtime::trace::live::Sent;
-use evc_runtime::{Effects, Fault, Header, Loc, Process, Schema};
+use evc_runtime::{Effects, Fault, Header, Loc, Process, Schema, schema};
 use evc_store::StoreError;
 use tokio::sync::{oneshot, watch};
 use tokio::task::{JoinSet, yield_now};
@@ -42,7 +43,7 @@ use crate::admission::Admission;
 use crate::handshake::MessageId;
 use crate::inbox::{Delivery, Inbox, InboxSender, LOCAL_MESSAGES_MAX};
 use crate::journal::entry::Entry;
-use crate::journal::snapshot::{Snapshot, Timer};
+use crate::journal::snapshot::{Snapshot, Timer, Unacknowledged};
 use crate::journal::{CompanionHandle, Held, Journal};
 use crate::latch::Latch;
 use crate::node::actions::Actions;
@@ -68,12 +69,9 @@ const EVENTS_IN_A_ROW: u32 = 64;
 /// system calls.
 const EVENTS_IN_A_TURN: u32 = 4 * EVENTS_IN_A_ROW;
 
-/// How many times a node yields to a full inbox in the same program before it drops the message.
+/// How many times a node yields to a full inbox in the same program before it gives up waiting.
 /// This many yields let the receiver handle all the messages that it has taken from its inbox.
 const TURNS_WHEN_FULL: u32 = 4 * LOCAL_MESSAGES_MAX as u32 / EVENTS_IN_A_TURN;
-
-/// When this many of a node's messages to itself are queued, it handles them before its inbox.
-pub(crate) const OWN_MAX: usize = 1024;
 
 /// A running node, with its process, inbox, links, timers and journal.
 pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
@@ -126,9 +124,13 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub unflushed: VecDeque<Loc>,
     /// Its journal, if it has a data folder.
     pub journal: Option<Journal<P::Msg>>,
-    /// The tracker of events that must be durable, if the node has a data folder and its
-    /// specification handles restarts.
+    /// The tracker of events that must be durable, if the node's log has barriers.
     pub durability: Option<Durability<P>>,
+    /// What the reliable links have to send again, until the node runs.
+    pub unacknowledged: BTreeMap<Loc, Unacknowledged<P::Msg>>,
+    /// The messages with which the process tells its node that it is not left behind, and that it
+    /// is, if it has them.
+    pub behind_messages: [Option<P::Msg>; 2],
     /// The restart message, until the node has handled it.
     pub restart: Option<P::Msg>,
     /// The node's companion, whose inbox is closed when the node ends.
@@ -208,12 +210,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// If the node cannot keep its state on disk any more. It then sends no message that follows
     /// from an event that it would forget.
     pub async fn run(mut self, first: Vec<P::Msg>) -> Result<(), StoreError> {
+        self.refill_windows();
         let is_admitted = self.admission.wait_until_admitted(&mut self.stopping).await;
         if is_admitted {
             self.run_event_loop(first).await;
         }
         let has_folder = self.journal.is_some();
-        let kept = if !is_admitted && self.durability.is_some() {
+        let kept = if !is_admitted && schema::restart(&*self.schema).is_some() {
             self.keep_log_and_wait().await
         } else if self.admission.is_excluded() {
             self.wait_as_excluded().await
@@ -350,6 +353,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
 
     /// Starts to replace the node's log by a snapshot of its current state.
     fn save_snapshot(&mut self) {
+        let windows = self.copy_windows();
         let (Some(journal), Some(process)) = (&mut self.journal, &self.process) else { return };
         let timers = self.queues.delayed.iter().map(|Reverse(delayed)| {
             let Delayed { due, number, to, msg, sent } = delayed;
@@ -367,15 +371,18 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             counts: journal.counts.clone(),
             clients: BTreeMap::new(),
             outputs: BTreeMap::new(),
+            unacknowledged: BTreeMap::new(),
         };
         let schema = Arc::clone(&self.schema);
         journal.save_snapshot(self.companion.as_ref().map(|(handle, _)| handle), move |clients| {
-            Snapshot { clients, ..snapshot }.to_bytes(&*schema)
+            let windows = windows.into_iter().map(|(to, window)| (to, window.decode(&*schema)));
+            Snapshot { clients, unacknowledged: windows.collect(), ..snapshot }.to_bytes(&*schema)
         });
     }
 
-    /// Sends the held messages whose events are durable.
+    /// Sends the held messages whose events are durable, and lets those events be acknowledged.
     async fn send_durable_messages(&mut self) {
+        self.journal.iter_mut().for_each(Journal::report_receipts);
         while let Some(held) = self.journal.as_mut().and_then(Journal::release_next) {
             self.carry_out_held(held).await;
         }
@@ -571,8 +578,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         if (self.queues.own_first == 0 || self.queues.own.is_empty())
             && let Some(delivery) = others(self)
         {
-            let Queues { own, own_first, .. } = &mut self.queues;
-            *own_first = if own.len() < OWN_MAX { 1 } else { own.len() };
+            self.queues.count_message_of_others();
             return Some(delivery.into());
         }
         self.take_own_message()
@@ -612,13 +618,17 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// Stops accepting messages, and waits until the links have written queued messages or given
     /// up.
     async fn shut_down(self) {
-        let Self { reporter, mut inbox, destinations, mut links, queues, postponed, .. } = self;
+        let Self {
+            reporter, mut inbox, destinations, mut links, queues, postponed, routes, ..
+        } = self;
         drop(destinations);
         inbox.close();
-        let mut left = BTreeMap::from([(reporter.at, queues.own.len() + postponed.iter().len())]);
-        while inbox.take().is_some() {
-            *left.entry(reporter.at).or_default() += 1;
-        }
+        // Peers keep what a node with a data folder has not handled.
+        let peers_repeat = routes.backpressure.is_some() && routes.admission.folder().is_some();
+        let is_repeated = |(from, _)| peers_repeat && routes.directory.is_node(from);
+        let unhandled = postponed.into_iter().chain(std::iter::from_fn(|| inbox.take()));
+        let lost = unhandled.filter(|delivery| !delivery.from.is_some_and(is_repeated)).count();
+        let mut left = BTreeMap::from([(reporter.at, queues.own.len() + lost)]);
         for Reverse(delayed) in queues.delayed {
             *left.entry(delayed.to).or_default() += 1;
         }

@@ -11,6 +11,7 @@ use std::ffi::OsString;
 use std::io::{IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+use std::sync::Arc;
 
 #[cfg(any(feature = "precompiled", debug_assertions))]
 use evc_runtime::erased::AnySpecification;
@@ -26,7 +27,7 @@ use crate::config::{Config, ConfigError};
 use crate::handshake::VERSION;
 use crate::journal::Predecessor;
 use crate::remote;
-use crate::report::observe::Console;
+use crate::report::observe::{Console, Silent};
 use crate::report::printable::{printable, printable_lines};
 use crate::report::streams::LogWriter;
 
@@ -266,7 +267,13 @@ struct Request {
     /// The values of `--gateway`.
     gateways: Vec<String>,
     inspect: Option<String>,
+    secret_file: Option<PathBuf>,
+    is_open: bool,
     only_inputs: bool,
+    prints_outputs: bool,
+    without_peers: bool,
+    /// The values of `--change`.
+    changing: Vec<String>,
 }
 
 /// Why a program fails.
@@ -318,7 +325,12 @@ fn parse_command_line(
     let mut keeps_history = false;
     let mut gateways = Vec::new();
     let mut inspect = None;
+    let mut secret_file = None;
+    let mut is_open = false;
     let mut only_inputs = false;
+    let mut prints_outputs = true;
+    let mut without_peers = false;
+    let mut changing = Vec::new();
     let mut stepped = false;
     while let Some(argument) = parser.next()? {
         match argument {
@@ -341,7 +353,12 @@ fn parse_command_line(
             Long("metrics") => metrics = Some(parser.value()?.string()?),
             Long("gateway") => gateways.push(parser.value()?.string()?),
             Long("inspect") => inspect = Some(parser.value()?.string()?),
+            Long("secret-file") => secret_file = Some(PathBuf::from(parser.value()?)),
+            Long("open") => is_open = true,
             Long("only-inputs") => only_inputs = true,
+            Long("no-outputs") => prints_outputs = false,
+            Long("without-peers") => without_peers = true,
+            Long("change") => changing.push(parser.value()?.string()?),
             Long("stepped") => stepped = true,
             Long("help") | Short('h') => return Ok(Command::Help),
             Long("version") | Short('V') => return Ok(Command::Version),
@@ -371,6 +388,9 @@ fn parse_command_line(
     if keeps_history && data.is_none() {
         return Err("`--history` needs `--data DIR`".into());
     }
+    if is_open && secret_file.is_some() {
+        return Err("say only one of `--open` and `--secret-file`".into());
+    }
     Ok(Command::Run(Box::new(Request {
         config,
         nodes,
@@ -384,7 +404,12 @@ fn parse_command_line(
         keeps_history,
         gateways,
         inspect,
+        secret_file,
+        is_open,
         only_inputs,
+        prints_outputs,
+        without_peers,
+        changing,
     })))
 }
 
@@ -431,15 +456,14 @@ fn run_nodes(
     predecessors: Predecessors<'_>,
 ) -> Result<(), ProgramError> {
     let mut config = Config::read(&request.config)?;
-    if request.only_inputs {
-        config.only_inputs = Some(true);
-    }
+    config.only_inputs |= request.only_inputs;
     let predecessor = predecessors(&config);
     let parameters = specification.parameters();
     let types = config.parameters.iter().filter(|given| !parameters.contains(&&*given.name));
     let types = types.map(|given| (given.name.clone(), given.text.clone())).collect();
     let gateways = Gateways::parse(&request.gateways, &config, types)?;
     let gateways = gateways.inspecting(request.inspect.as_deref())?;
+    let gateways = gateways.with_access(request.secret_file.as_deref(), request.is_open)?;
     let (config, program) = instantiate_specification(specification, config)?;
     let places = request.nodes.iter().map(|name| config.named(name));
     let mut locs: Vec<Loc> =
@@ -456,9 +480,13 @@ fn run_nodes(
         process.map(|process| (loc, process))
     };
     let nodes: Vec<_> = locs.into_iter().map(place).collect::<Result<_, _>>()?;
+    let observer =
+        if request.prints_outputs { Console::of(&program.messages()) } else { Arc::new(Silent) };
     let builder = Cluster::builder(&config, program.messages())
         .nodes(nodes)
-        .observer(Console::of(&program.messages()))
+        .observer(observer)
+        .without_peers(request.without_peers)
+        .changing(request.changing.iter().cloned())
         .until(request.until.clone())
         .listen(request.listen.clone())
         .metrics(request.metrics.clone())
@@ -490,12 +518,18 @@ fn help_text(name: &str, default_config: Option<&str>) -> String {
       \
          --data DIR       keep the state of the nodes in this folder, and restore it\n      \
          --history        keep all events in that folder, for `evc log --trace`\n      \
+         --without-peers  at the first start, do not wait for the nodes that are down\n      \
+         --change NAME    let this parameter differ from the stored value and from peers\n      \
          --gateway [NAME=]ADDR\n                       \
          act as this external location for programs that speak JSON lines\n                       \
-         at a loopback address; repeatable\n      \
-         --only-inputs    accept only inputs from clients, as with `only-inputs = true`\n      \
+         at unix:PATH or a loopback address; repeatable\n      \
+         --inspect ADDR   serve the states of the nodes over HTTP, at such an address\n      \
+         --secret-file FILE\n                       \
+         the secret that programs have to show at these loopback addresses\n      \
+         --open           or let every user of this machine use them\n      \
+         --only-inputs    accept only inputs from clients, whatever the configuration says\n      \
+         --no-outputs     do not print the outputs\n      \
          --metrics ADDR   serve Prometheus metrics at http://ADDR/metrics\n      \
-         --inspect ADDR   serve the states of the nodes at http://ADDR/state, on loopback\n      \
          --trace FILE     append a trace to a file, for `evc sim --replay`\n      \
          --log LEVEL      log this level and above: {} [default: info]\n      \
          --log-time       start each log line with the time (UTC)\n  \

@@ -25,6 +25,15 @@ pub enum Loss {
         QUEUE_BYTES_MAX >> 20
     )]
     QueueFull,
+    /// The receiver is away or far too slow, so that a reliable link cannot keep the message.
+    #[error(
+        "that node is away or too slow, and at least {} MiB of newer messages wait for it",
+        QUEUE_BYTES_MAX >> 20
+    )]
+    Away,
+    /// The receiver has restarted without its state, and may have handled the message before.
+    #[error("that node has restarted without its state")]
+    Restarted,
     /// The message exceeds the maximum frame length.
     #[error("{0}")]
     TooLong(FrameError),
@@ -45,7 +54,7 @@ pub enum Loss {
     #[error("there is no connection to that location")]
     Absent,
     /// The sender is an external location, which must not send this message.
-    #[error("{0}; the configuration has `only-inputs = true`")]
+    #[error("{0}; `only-inputs = false` in the configuration would allow that")]
     Input(InputError),
     /// The node stopped before the message could be sent.
     #[error("the node stops")]
@@ -57,13 +66,14 @@ impl Loss {
     pub fn cause(&self) -> &'static str {
         match self {
             Self::QueueFull => "lost: queue full",
+            Self::Away => "lost: peer away",
             Self::TooLong(_) => "lost: too long",
             Self::NoPlace => "lost: no such location",
             Self::Signature(_) => "lost: signature",
             Self::Version(_) | Self::Value(_) => "lost: version",
             Self::Absent => "lost: not connected",
             Self::Input(_) => "lost: only-inputs",
-            Self::Stopped => "lost: stopped",
+            Self::Stopped | Self::Restarted => "lost: stopped",
         }
     }
 }
@@ -77,6 +87,7 @@ pub(crate) struct Room {
 
 impl Room {
     pub const NONE: Self = Self { messages: 0, bytes: 0 };
+    pub const UNLIMITED: Self = Self { messages: usize::MAX, bytes: usize::MAX };
 }
 
 /// The queue of a link, shared by its two ends.

@@ -3,6 +3,7 @@
 //! Both carry the same bytes. A Unix socket costs about a third of the processor time, and the
 //! permissions of its file say who may connect.
 
+pub(crate) mod local;
 mod tcp;
 #[cfg(unix)]
 mod unix;
@@ -61,7 +62,7 @@ impl Acceptor {
         }
         match unix_socket_path(address) {
             #[cfg(unix)]
-            Some(path) => unix::Acceptor::bind(path).await.map(Self::Unix),
+            Some(path) => unix::Acceptor::bind(path, false).await.map(Self::Unix),
             #[cfg(not(unix))]
             Some(_) => Err(no_unix_sockets_error()),
             None => {

@@ -54,6 +54,12 @@ struct Start {
 }
 
 impl Starts {
+    /// Returns the history of a node without a data folder, whose run has only this start.
+    pub fn single() -> Self {
+        let start = Start { nonce: 0, sent: BTreeMap::new() };
+        Self { forgotten: 0, starts: VecDeque::from([start]) }
+    }
+
     /// Appends a start, and forgets the oldest start if there are too many.
     pub fn push_start(&mut self, nonce: u64, sent: BTreeMap<Loc, u64>) {
         self.starts.push_back(Start { nonce, sent });

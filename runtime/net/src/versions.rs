@@ -6,6 +6,7 @@
 //! rejected for their version.
 
 pub(crate) mod lineage;
+pub(crate) mod parameters;
 pub(crate) mod renumbering;
 pub(crate) mod translator;
 
@@ -17,6 +18,7 @@ use evc_store::{Note, Notes};
 
 use crate::directory::Directory;
 use crate::versions::lineage::{ANY, Agreement, Stage, UNKNOWN};
+use crate::versions::parameters::Parameters;
 
 /// The version of its specification that one side of a connection announces in the handshake.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -39,7 +41,7 @@ pub(crate) enum Purpose {
     /// Asks the node to reject older versions permanently, before it receives the messages of this
     /// connection.
     Switch,
-    /// Asks the node only to test whether the connecting node's data folder is stale.
+    /// Asks the node only to test whether the connecting node has lost state.
     Inquiry,
     /// Asks the node to hand the connection to its application.
     Bulk,
@@ -64,6 +66,7 @@ pub(crate) struct Versions {
     pub table: Arc<Table>,
     /// The directory, if this is a node. Only the versions of the nodes in it are checked.
     pub directory: Option<Directory>,
+    pub parameters: Parameters,
     /// Whether `--from` names the previous version.
     has_named_predecessor: bool,
     /// Whether this side only queries the message types of its peers, and sends no messages.
@@ -77,6 +80,7 @@ pub(crate) struct Versions {
 /// The versions that a node knows when it starts.
 pub(crate) struct VersionSettings {
     pub table: Table,
+    pub parameters: Parameters,
     pub has_named_predecessor: bool,
     pub directory: Option<Directory>,
     pub agreement: Agreement,
@@ -86,13 +90,20 @@ pub(crate) struct VersionSettings {
 impl Versions {
     /// Creates the version state of a node from `settings`.
     pub fn new(settings: VersionSettings) -> Self {
-        let VersionSettings { table, has_named_predecessor, directory, agreement, notes } =
-            settings;
+        let VersionSettings {
+            table,
+            parameters,
+            has_named_predecessor,
+            directory,
+            agreement,
+            notes,
+        } = settings;
         let agreement = Mutex::new(agreement);
         let notes = Arc::new(notes.into());
         Self {
             table: Arc::new(table),
             directory,
+            parameters,
             has_named_predecessor,
             is_probe: false,
             agreement,
@@ -105,6 +116,7 @@ impl Versions {
         let agreement = Agreement::default();
         Self::new(VersionSettings {
             table,
+            parameters: Parameters::default(),
             has_named_predecessor: false,
             directory: None,
             agreement,

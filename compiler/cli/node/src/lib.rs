@@ -23,6 +23,22 @@ use evc_runtime::Loc;
 use liar::Actor;
 pub use program::{Interpreted, interpreted_predecessor};
 
+/// How nodes run. Each field is a setting of [`Cluster::builder`].
+pub struct Settings {
+    /// The basic settings.
+    pub options: Options,
+    /// Whether data folders keep their old logs.
+    pub keeps_history: bool,
+    /// Whether nodes without a state start without the peers that are down.
+    pub without_peers: bool,
+    /// The parameters that are being changed.
+    pub changing: Vec<String>,
+    /// The versions from which the nodes take over.
+    pub predecessor: Predecessor,
+    /// The gateways, and the address for inspection.
+    pub gateways: Gateways,
+}
+
 /// The nodes that run in this program.
 pub struct Nodes {
     nodes: Vec<(Loc, Option<Actor>)>,
@@ -61,15 +77,16 @@ impl Nodes {
         self,
         config: &Config,
         schema: Messages,
-        options: Options,
-        keeps_history: bool,
-        predecessor: Predecessor,
-        gateways: Gateways,
+        settings: Settings,
     ) -> Result<(), RunError> {
+        let Settings { options, keeps_history, without_peers, changing, predecessor, gateways } =
+            settings;
         let builder = Cluster::builder(config, schema)
             .nodes(self.nodes)
             .options(options)
             .history(keeps_history)
+            .without_peers(without_peers)
+            .changing(changing)
             .predecessor(predecessor)
             .gateways(gateways);
         if self.liars.is_empty() { builder.run() } else { builder.liars(self.liars).run() }

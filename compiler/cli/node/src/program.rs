@@ -65,6 +65,7 @@ impl Closures {
         };
         let values = values.into_iter().zip(&system.params).map(typed).collect();
         let program = Program::new(system, values, sources).map_err(|error| error.to_string())?;
+        program.check_constraints(system, sources)?;
         Ok(Self(program.with_storage(system, sources)))
     }
 }

@@ -13,7 +13,8 @@ use evc_ir::System;
 use evc_options::overrides::{Overrides, requiring_config};
 
 use crate::deployment;
-use crate::failure::{Failure, Outcome, environment_error, write};
+use crate::failure::{Failure, Outcome, environment_error};
+use crate::files::write;
 use crate::generated::{self, Modules, PACKAGES, generate_rust};
 use crate::interpreted::{Bundle, Texts};
 use crate::output::{Output, print};

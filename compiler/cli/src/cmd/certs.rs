@@ -67,7 +67,8 @@ pub fn run(arguments: &Arguments) -> Outcome {
     }
     let mut text = as_toml_comments(&told);
     if config.tls.as_ref() != Some(&files) {
-        text += &format!("\n# add to `{}`:\n\n[tls]\n", arguments.config.display());
+        let waiver = if config.waives_tls { ", and remove `tls = false`" } else { "" };
+        text += &format!("\n# add to `{}`{waiver}:\n\n[tls]\n", arguments.config.display());
         if files != usual {
             text += &tls_table_lines(&files)?;
         }

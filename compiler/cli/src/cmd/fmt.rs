@@ -6,7 +6,8 @@ use evc_base::SourceMap;
 use evc_driver::rust::Address;
 use evc_driver::{Disk, Loader};
 
-use crate::failure::{Failure, Outcome, environment_error, write};
+use crate::failure::{Failure, Outcome, environment_error};
+use crate::files::write;
 use crate::output::{Output, print};
 
 /// Format specifications. Line ends are kept, and the result is UTF-8

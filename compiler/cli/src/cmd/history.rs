@@ -6,7 +6,8 @@ use std::path::PathBuf;
 use evc_api::history::{self, Object, Settings};
 use evc_api::{Answer, Disk};
 
-use crate::failure::{Outcome, environment_error, outcome_of_answer, write};
+use crate::failure::{Outcome, environment_error, outcome_of_answer};
+use crate::files::write;
 use crate::output::print;
 use crate::overwrite::Inputs;
 use crate::terminal;

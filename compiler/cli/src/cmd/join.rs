@@ -4,7 +4,8 @@ use std::path::PathBuf;
 
 use evc_api::{Disk, parts};
 
-use crate::failure::{Outcome, outcome_of_answer, write};
+use crate::failure::{Outcome, outcome_of_answer};
+use crate::files::write;
 use crate::output::print;
 use crate::overwrite::Inputs;
 

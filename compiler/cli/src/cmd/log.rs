@@ -5,7 +5,6 @@ mod listing;
 mod state;
 mod trace;
 
-use std::fs;
 use std::path::PathBuf;
 
 use evc_api::Disk;
@@ -14,7 +13,8 @@ use evc_net::journal::history::{self, Contents};
 use evc_options::overrides::{Overrides, requiring_config};
 
 use crate::deployment::Session;
-use crate::failure::{Outcome, environment_error, error_with_exit_code, input_error};
+use crate::failure::{Outcome, error_with_exit_code, input_error};
+use crate::files::write_private;
 use crate::output::{Output, print};
 use crate::overwrite::Inputs;
 use crate::predecessor;
@@ -106,10 +106,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
             }
         }
         text += &trace::describe_absent_nodes(&nodes, reader)?;
-        let failed = |error| {
-            environment_error(format!("cannot write the trace to `{}`: {error}", path.display()))
-        };
-        fs::write(path, traces.concat()).map_err(failed)?;
+        write_private(path, &traces.concat())?;
     }
     print(&text)
 }

@@ -11,7 +11,8 @@ use evc_chart::machine::{Bound, Options};
 use evc_options::Overrides;
 
 use crate::deployment::Session;
-use crate::failure::{Outcome, environment_error, write};
+use crate::failure::{Outcome, environment_error};
+use crate::files::write;
 use crate::output::{Output, print};
 use crate::overwrite::Inputs;
 

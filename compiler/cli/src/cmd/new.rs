@@ -4,7 +4,8 @@ use std::path::{Path, PathBuf};
 
 use evc_driver::Memory;
 
-use crate::failure::{Failure, Outcome, environment_error, write};
+use crate::failure::{Failure, Outcome, environment_error};
+use crate::files::write;
 use crate::generated::generate_rust;
 use crate::output::print;
 use crate::package;

@@ -25,6 +25,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     for name in &arguments.node {
         deployment.named(name)?;
     }
+    deployment.check_constraints()?;
     let gateways = parse_gateways(arguments, &deployment)?;
     let old = arguments.from.as_ref().map(|old| OldVersion::load(&Disk, old)).transpose()?;
     match arguments.engine {
@@ -40,5 +41,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
 fn parse_gateways(arguments: &Arguments, deployment: &Session) -> Outcome<Gateways> {
     let types = deployment.config.type_parameters.iter().cloned().collect();
     let gateways = Gateways::parse(&arguments.gateway, &deployment.config, types);
-    gateways.and_then(|it| it.inspecting(arguments.inspect.as_deref())).map_err(environment_error)
+    let gateways = gateways.and_then(|it| it.inspecting(arguments.inspect.as_deref()));
+    let secret_file = arguments.secret_file.as_deref();
+    gateways.and_then(|it| it.with_access(secret_file, arguments.open)).map_err(environment_error)
 }

@@ -14,7 +14,7 @@ use crate::failure::{Outcome, environment_error, input_error};
 use crate::output::Output;
 use crate::terminal;
 pub use arguments::Arguments;
-use exchange::{schema_at_node, send_and_wait};
+use exchange::{schema_at_node, send_and_wait, send_through_gateway};
 use message::{body, sender_location};
 
 /// Sends the message, and waits for an answer if requested.
@@ -22,7 +22,6 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let deployment =
         Session::open(&arguments.file, &arguments.config, &arguments.overrides, output)?;
     Log { colours: terminal::is_stderr_coloured(), ..Log::new(LevelFilter::ERROR) }.start();
-    let from = sender_location(&deployment, arguments.from.as_deref())?;
     let to = arguments.to.as_ref().map(|to| deployment.named(to)).transpose()?;
     if let Some(to) = to.filter(|to| deployment.config.external().any(|external| external == *to)) {
         return Err(input_error(format!("`{to}` is external: no node handles its messages")));
@@ -36,6 +35,10 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     schema.message(&header, &body).map_err(input_error)?;
     let patience = Duration::from_secs(arguments.timeout);
     let exchange = async {
+        if let (Some(gateway), Some(to)) = (&arguments.gateway, to) {
+            return send_through_gateway(&deployment, gateway, to, &header, &body, arguments).await;
+        }
+        let from = sender_location(&deployment, arguments.from.as_deref())?;
         let schema = schema_at_node(&deployment, from, to, schema, patience).await?;
         let Ok(msg) = schema.message(&header, &body) else {
             let problem = "the body contains a value for which the nodes have a Rust type";

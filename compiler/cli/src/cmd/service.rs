@@ -15,7 +15,7 @@ use evc_options::Overrides;
 use evc_runtime::Loc;
 
 use crate::credentials::save;
-use crate::deployment::{configure_analysis, load_analysis};
+use crate::deployment::{check_constraints, configure_analysis, load_analysis, lower};
 use crate::failure::{Outcome, environment_error, input_error};
 use crate::output::{Output, print};
 use crate::package;
@@ -96,6 +96,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         };
         return write_files(vec![file], arguments);
     }
+    check_constraints(&deployment, &lower(&deployment.analysis, output)?)?;
     let program = &*package::name(&arguments.file, &deployment.name());
     let placed = place_nodes(arguments, &deployment)?;
     let programs: Vec<_> =
@@ -111,13 +112,14 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         }
         Manager::Systemd => {
             let places = &deployment.config.places;
-            let sets_only_inputs = deployment.config.only_inputs.is_none();
-            let files = Units { name, programs, places, sets_only_inputs }.unit_files();
+            deployment.config.check_protection().map_err(input_error)?;
+            let files = Units { name, programs, places }.unit_files();
             let help = format!("put it into a folder below `/run`, such as `/run/{name}`");
             write_files(files.map_err(|error| input_error(error).help(help))?, arguments)?;
         }
         Manager::Kubernetes => {
             let image = arguments.image.as_deref().expect("clap requires it for Kubernetes");
+            deployment.config.check_protection_of(Pods::LISTEN).map_err(input_error)?;
             let pods = Pods::new(&deployment, name, programs, image);
             cluster::check_config_map_size(pods.config_map_size())?;
             let requests = resources.requests(Requests::node_default());

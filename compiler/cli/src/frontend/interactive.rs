@@ -16,7 +16,8 @@ use evc_runtime::sim::{Offered, Pending, Recovery, Step, World};
 use evc_runtime::trace::{Cause, Choice, End, Happening, Incident, Posted, Record, Trace, Written};
 use evc_runtime::{Loc, Process, Schema};
 
-use crate::failure::{Failure, Outcome, environment_error, write};
+use crate::failure::{Failure, Outcome, environment_error};
+use crate::files::write;
 use crate::overwrite::Inputs;
 use crate::script::open_script;
 

@@ -3,6 +3,7 @@
 
 mod arguments;
 pub mod campaign;
+mod constraints;
 mod equations;
 mod histories;
 mod learning;

@@ -1,7 +1,10 @@
 //! Interpreted nodes over TCP: elections between processes, despite invalid input and crashes.
 
 #[cfg(unix)]
+mod access;
+#[cfg(unix)]
 mod blocked;
+mod conditions;
 #[cfg(unix)]
 mod endurance;
 mod gateways;
@@ -19,6 +22,8 @@ mod operations_backups;
 mod operations_certificates;
 #[cfg(unix)]
 mod operations_parameters;
+#[cfg(unix)]
+mod outages;
 mod pages;
 mod restarts;
 mod services;
@@ -132,7 +137,7 @@ fn certificates_are_kept_unless_told_otherwise() {
     let authority = read("authority.pem");
     let first = read("n1.pem");
     #[cfg(unix)]
-    for key in ["authority.key", "n1.key", "client.key"] {
+    for key in ["../certs-private/authority.key", "n1.key", "client.key"] {
         let mode = fs::metadata(file(key)).expect("it is there");
         assert_eq!(std::os::unix::fs::PermissionsExt::mode(&mode.permissions()) & 0o777, 0o600);
     }
@@ -140,7 +145,7 @@ fn certificates_are_kept_unless_told_otherwise() {
     assert!(certs(&[]).out.contains("for n2\n"));
     assert_eq!((read("authority.pem"), read("n1.pem")), (authority.clone(), first.clone()));
     fs::remove_file(file("n2.pem")).expect("it is there");
-    fs::remove_file(file("authority.key")).expect("it is there");
+    fs::remove_file(file("../certs-private/authority.key")).expect("it is there");
     let refused = certs(&[]);
     assert_eq!(refused.status, Some(2));
     assert!(refused.err.contains("`--force`"), "{}", refused.err);
@@ -227,6 +232,7 @@ fn lines_of_the_log_can_begin_with_the_time() {
 #[test]
 fn nodes_elect_through_unix_sockets() {
     let mut ring = Ring::new("sockets");
+    ring.allow_restarts();
     // The folder of the ring may have too long a path.
     let socket = |node: &str| std::env::temp_dir().join(format!("evc-{}-{node}", process::id()));
     ring.relocate_to(|node| format!("unix:{}", socket(node).display()));
@@ -329,6 +335,7 @@ fn noise_is_logged_and_changes_nothing() {
 #[test]
 fn a_node_that_is_killed_comes_back() {
     let mut ring = Ring::new("comes back");
+    ring.allow_restarts();
     let mut nodes = NODES.map(|node| start(&ring, node));
     if let Some(node) = nodes.get_mut(1) {
         node.kill();

@@ -87,6 +87,7 @@ pub fn start_from<T: Datum, Old: Datum>(folder: &Path, node: &str) -> Result<Run
         let own = Predecessor::new("notes", config.clone(), install::<T>).own();
         let before = own.and(Some(Predecessor::new("old", config.clone(), install::<Old>)));
         let builder = Cluster::builder(&config, schema).node(at, process).data(data);
+        let builder = builder.without_peers(true).changing(["base".to_owned()]);
         let bound = builder.predecessor(before).bind().await;
         let stopper = bound.as_ref().map(Cluster::stopper).map_err(ToString::to_string);
         sender.send(stopper).expect("the test waits");

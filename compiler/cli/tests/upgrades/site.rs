@@ -77,6 +77,8 @@ impl Site {
         };
         command.arg("--config").arg(self.folder.join("bank.toml"));
         command.arg("--data").arg(self.folder.join("data")).args(["--node", node]);
+        // Most tests run only one node, and some change this parameter.
+        command.args(["--without-peers", "--change", "extra"]);
         command.args(["--metrics", &format!("127.0.0.1:{}", self.metrics_port(node))]);
         Node::start(&mut command, &self.folder, node)
     }
@@ -100,7 +102,7 @@ impl Site {
 
     /// Starts an interpreted node without a data folder.
     pub fn start_anew(&self, node: &str, version: Version) -> Node {
-        let mut command = evc(&["run", "--node", node]);
+        let mut command = evc(&["run", "--node", node, "--without-peers"]);
         command.arg(version.path()).arg("--config").arg(self.folder.join("bank.toml"));
         Node::start(&mut command, &self.folder, node)
     }

@@ -20,7 +20,7 @@ const KEYWORDS: &str = "break case chan const continue default defer else fallth
 
 /// The naming and option rules for Go types.
 pub const STYLE: Style = Style {
-    reserved: "Client Connect GatewayError Input List Output Received Unit \
+    reserved: "Client Connect ConnectUnix GatewayError Input List Output Received Unit \
         Tuple2 Tuple3 Tuple4 Tuple5 Tuple6 Tuple7 Tuple8 Tuple9",
     has_options: false,
 };

@@ -16,7 +16,7 @@ const RESERVED: &str = "and as assert async await break class continue def del e
 
 /// The naming and option rules for Python types.
 pub const STYLE: Style = Style {
-    reserved: "Any Client Exception False GatewayError Input None NoReturn Output Received True \
+    reserved: "Any Client Exception False GatewayError Input None NoReturn OSError Output Received True \
         TimeoutError TypeAlias TypeError",
     has_options: true,
 };

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use evc_base::{Diagnostic, SourceMap, Span, codes};
 use evc_config::node::Config;
-use evc_config::node::{ConfigError, Initial, Parameter, Place, PublicKey, Tls};
+use evc_config::node::{ConfigError, Initial, Parameter, Place, PublicKey, Tls, forgetful_nodes};
 use evc_hir::ty::{Con, View};
 use evc_hir::{Builtin, Expr, ExprKind, Hir, Param, ParamId};
 use evc_runtime::{Header, Loc, Value};
@@ -33,7 +33,13 @@ pub fn to_node_config(configuration: &Configuration, sources: &SourceMap) -> Con
         keys: evc_config::node::keys(folder, configuration.keys.as_deref()),
         file,
         boot: configuration.boot,
-        restart: configuration.restart,
+        has_lossy_links: configuration.environment.loses_messages(),
+        forgetful: forgetful_nodes(
+            &configuration.places,
+            &configuration.environment,
+            configuration.restart,
+        ),
+        waives_tls: configuration.waives_tls,
         only_inputs: configuration.only_inputs,
         drop: configuration.drop.clone(),
         retired: configuration.retired.iter().map(|name| evc_runtime::Loc::new(name)).collect(),

@@ -176,6 +176,22 @@ impl Program {
         Some(Self { messages, compiled, branches: self.branches })
     }
 
+    /// Checks the constraints of the parameters, and the assumptions about them. `system` and
+    /// `sources` must be the ones that the program was compiled from.
+    ///
+    /// # Errors
+    /// A message that names the first one that is false.
+    pub fn check_constraints(&self, system: &System, sources: &SourceMap) -> Result<(), String> {
+        let types = Types::new(system);
+        let compiler = Compiler::new(sources, &types, Recursion::analyse(&system.functions));
+        system.constraints.iter().try_for_each(|ir::Constraint { what, holds, span }| {
+            let holds = eval_constant_code(&self.compiled, &compiler.compile_expr(holds));
+            let file = &sources.source(span.file).name;
+            let what = format!("{what} (`{file}:{}`)", sources.position(*span).line);
+            evc_runtime::parameter::require(&what, holds.map(|holds| holds == Value::Bool(true)))
+        })
+    }
+
     /// The branches that its processes have taken, if it counts them.
     pub fn branches(&self) -> Option<&Branches> {
         self.branches.as_ref()

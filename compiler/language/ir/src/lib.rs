@@ -53,8 +53,8 @@ pub use expr::{
 };
 pub use named::{Alias, Constant};
 pub use system::{
-    Action, Carry, Definition, DefinitionKind, Direction, Edit, Function, FunctionId, Group,
-    GroupId, Header, InPlace, Local, LocalId, Machine, MachineId, Message, MessageId, Param,
+    Action, Carry, Constraint, Definition, DefinitionKind, Direction, Edit, Function, FunctionId,
+    Group, GroupId, Header, InPlace, Local, LocalId, Machine, MachineId, Message, MessageId, Param,
     ParamId, PartName, Procedure, ProcedureId, Resident, Save, StateVar, Stmt, StmtKind, System,
     Target, Trigger, TypeDef, TypeKind, VarId,
 };

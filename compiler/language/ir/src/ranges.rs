@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use smol_str::SmolStr;
 
 use crate::expr::{Binary, Expr, ExprKind, Fold, FoldKind, Pat, Primitive, Shape, Unary};
-use crate::system::{FunctionId, Header, LocalId, Stmt, StmtKind, System, TypeKind};
+use crate::system::{FunctionId, LocalId, Stmt, StmtKind, System, TypeKind};
 use crate::ty::Ty;
 use crate::visit;
 
@@ -143,10 +143,8 @@ impl Ranges {
         for id in system.carries.iter().filter_map(|carry| carry.function) {
             self.args.extend((0..system[id].params).map(|param| ((id, param), Size::Any)));
         }
-        for message in &system.messages {
-            if let Header::Computed(header) = &message.header {
-                self.infer_bound(header, &mut Locals::new());
-            }
+        for expr in system.parameter_exprs() {
+            self.infer_bound(expr, &mut Locals::new());
         }
         for (index, function) in system.functions.iter().enumerate() {
             let id = FunctionId(index as u32);

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use smol_str::SmolStr;
 
 use crate::expr::Expr;
-use crate::system::{Header, Local, System, TypeKind};
+use crate::system::{Local, System, TypeKind};
 use crate::ty::Ty;
 use crate::visit;
 
@@ -53,9 +53,9 @@ pub fn reveal_abstract_types(system: &mut System) {
     }
     for message in &mut system.messages {
         types.reveal_type(&mut message.ty);
-        if let Header::Computed(header) = &mut message.header {
-            types.reveal_expr(header);
-        }
+    }
+    for expr in system.parameter_exprs_mut() {
+        types.reveal_expr(expr);
     }
     for function in &mut system.functions {
         types.reveal_locals(&mut function.locals);

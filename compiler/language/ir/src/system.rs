@@ -55,6 +55,8 @@ pub struct System {
     pub constants: Vec<Constant>,
     /// The parameters, in order of declaration.
     pub params: Vec<Param>,
+    /// What nodes check about the values of the parameters.
+    pub constraints: Vec<Constraint>,
     /// The messages, in order of declaration.
     pub messages: Vec<Message>,
     /// The functions.
@@ -79,6 +81,25 @@ pub struct System {
 }
 
 impl System {
+    /// Iterates over the expressions that are evaluated once, from the parameters alone: computed
+    /// headers and constraints.
+    pub fn parameter_exprs(&self) -> impl Iterator<Item = &Expr> {
+        let headers = self.messages.iter().filter_map(|message| match &message.header {
+            Header::Computed(header) => Some(header),
+            Header::Literal(_) => None,
+        });
+        headers.chain(self.constraints.iter().map(|constraint| &constraint.holds))
+    }
+
+    /// Iterates over the [`Self::parameter_exprs`], which the caller may change.
+    pub fn parameter_exprs_mut(&mut self) -> impl Iterator<Item = &mut Expr> {
+        let headers = self.messages.iter_mut().filter_map(|message| match &mut message.header {
+            Header::Computed(header) => Some(header),
+            Header::Literal(_) => None,
+        });
+        headers.chain(self.constraints.iter_mut().map(|constraint| &mut constraint.holds))
+    }
+
     /// Returns the definition whose source text contains `span`.
     pub fn definition_at(&self, span: Span) -> Option<&Definition> {
         self.definitions.iter().find(|definition| definition.span.contains(span))
@@ -224,6 +245,17 @@ pub struct Param {
     /// Its documentation.
     pub doc: Option<String>,
     /// Where it is declared.
+    pub span: Span,
+}
+
+/// The constraint of a parameter or an assumption, as far as the parameters decide it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Constraint {
+    /// What it is, such as ``the constraint of the parameter `faults` ``.
+    pub what: String,
+    /// A Boolean without locals. If it is false, so is the proposition.
+    pub holds: Expr,
+    /// Where the proposition stands.
     pub span: Span,
 }
 

@@ -93,6 +93,11 @@ pub fn verify(system: &System) -> Result<(), Vec<Violation>> {
             check(place, scope.check_expr(header, &Ty::List(Ty::Tok.into()), &mut Path::default()));
         }
     }
+    for constraint in &system.constraints {
+        let scope = Checker::new(system, None, &[], Reads::Nothing);
+        let checked = scope.check_expr(&constraint.holds, &Ty::Bool, &mut Path::default());
+        check(constraint.what.clone(), checked);
+    }
     for function in &system.functions {
         check(function.name.to_string(), self::check_function(system, function));
     }

@@ -27,6 +27,7 @@ mod carries;
 mod classes;
 mod closed;
 mod conditions;
+mod constraints;
 mod foreign;
 mod machine;
 mod names;
@@ -249,9 +250,13 @@ fn lower_within_budget(
     let Ok(functions) = lowering.lower_extra_functions(extras.functions) else {
         return Err(lowering.diagnostics);
     };
+    // Only nodes check constraints. Searches and proofs assume them.
+    let is_for_nodes = extras.observed.is_empty() && extras.functions.is_empty();
+    let constraints = if is_for_nodes { lowering.lower_constraints() } else { Ok(Vec::new()) };
+    let Ok(constraints) = constraints else { return Err(lowering.diagnostics) };
     let name = hir.name.clone().unwrap_or_else(|| file_stem(file));
     let mut system = match lowering.build_system(name, file, root) {
-        Ok(system) => system,
+        Ok(system) => System { constraints, ..system },
         Err(Abort) => return Err(lowering.diagnostics),
     };
     ir::reveal::reveal_abstract_types(&mut system);
@@ -436,6 +441,7 @@ impl<'a> Lowering<'a> {
             aliases,
             constants: std::mem::take(&mut self.named_constants),
             params,
+            constraints: Vec::new(),
             messages,
             functions: self.functions.take_all(),
             machines: machines.into_iter().filter_map(|(_, machine)| machine).collect(),

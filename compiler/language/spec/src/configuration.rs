@@ -26,10 +26,10 @@ pub struct Configuration {
     pub hir: Hir,
     /// Whether every node starts with an event that has the header ``` ``evc boot`` ```.
     pub boot: bool,
-    /// Whether a node may restart with an empty state.
-    pub restart: bool,
-    /// Whether external locations may send only inputs; `None` if the file does not say.
-    pub only_inputs: Option<bool>,
+    /// Whether a node may restart with an empty state; `None` leaves that to `[environment]`.
+    pub restart: Option<bool>,
+    /// Whether external locations may send only inputs.
+    pub only_inputs: bool,
     /// The parts of an older version's state that may be lost.
     pub drop: Vec<String>,
     /// The locations that nodes reject permanently.
@@ -54,6 +54,8 @@ pub struct Configuration {
     pub environment: Failures,
     /// The table `[tls]`. Without it, connections are not encrypted.
     pub tls: Option<Tls>,
+    /// Whether connections between machines may do without TLS.
+    pub waives_tls: bool,
     /// The path of the private keys, if the file sets it.
     pub keys: Option<String>,
     /// The table `[verify]`, which bounds the search of `evc verify`.

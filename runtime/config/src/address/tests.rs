@@ -54,3 +54,21 @@ fn a_host_may_have_the_name_unix() {
     assert_eq!(unix_socket_path("unix:/run/a"), Some("/run/a"));
     assert_eq!(unix_socket_path("unix:7001"), None);
 }
+
+#[test]
+fn only_loopback_addresses_are_certainly_of_this_machine() {
+    for own in ["127.0.0.1:7001", "127.3.2.1:7001", "[::1]:7001", "localhost:7001", "unix:/run/n1"]
+    {
+        assert!(super::is_of_this_machine(own), "{own}");
+    }
+    for other in [
+        "0.0.0.0:7001",
+        "10.0.0.1:7001",
+        "[::]:7001",
+        "n1.example:7001",
+        "localhost.example:1",
+        "unix:7001",
+    ] {
+        assert!(!super::is_of_this_machine(other), "{other}");
+    }
+}

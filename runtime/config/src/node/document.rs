@@ -6,7 +6,9 @@ use crate::{Content, Document, Given, Places, Reader};
 use evc_base::{Diagnostic, SourceMap, Span};
 use evc_runtime::{Header, Loc};
 
-use super::{Config, ConfigError, Finding, Initial, Parameter, Place, PublicKey, Tls, keys};
+use super::{
+    Config, ConfigError, Finding, Initial, Parameter, Place, PublicKey, Tls, forgetful_nodes, keys,
+};
 
 /// Parses and checks `text`, the content of the configuration `file`.
 pub(super) fn parse_config(file: &str, text: &str) -> Result<Config, ConfigError> {
@@ -74,7 +76,8 @@ fn build_config(
     Config {
         file: file.to_owned(),
         boot: document.boot,
-        restart: document.restart,
+        has_lossy_links: document.environment.loses_messages(),
+        forgetful: forgetful_nodes(places, &document.environment, document.restart),
         only_inputs: document.only_inputs,
         drop: document.drop.clone(),
         retired: document.retired.iter().map(|name| Loc::new(&name.text)).collect(),
@@ -85,6 +88,7 @@ fn build_config(
         messages: document.messages.iter().map(message).collect(),
         constructors: Vec::new(),
         tls: document.tls.as_ref().map(|tls| Tls::of_table(folder, tls)),
+        waives_tls: document.waives_tls,
         signers: places
             .signers
             .iter()

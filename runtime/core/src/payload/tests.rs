@@ -49,3 +49,27 @@ fn labels_do_not_name_the_encoded_type() {
     let found = labels::<(Bytes, Encoded<Vec<Meta>>)>(&types);
     assert_eq!(found.as_deref(), Some("(evc::Bytes, evc::Encoded)"));
 }
+
+#[cfg(feature = "serde")]
+proptest! {
+    #[test]
+    fn a_float_decodes_to_itself_or_is_refused(number in prop::num::f64::ANY) {
+        let decoded = Encoded::new(&vec![number]).ok().map(|it| it.decode().unwrap()[0].to_bits());
+        prop_assert_eq!(decoded, number.is_finite().then_some(number.to_bits()));
+    }
+
+    #[test]
+    #[expect(clippy::disallowed_types, reason = "the test is about its random order")]
+    fn equal_hash_maps_have_equal_texts(entries: Vec<(String, u8)>) {
+        let map = || std::collections::HashMap::<_, _>::from_iter(entries.clone());
+        let encode = || Encoded::new(&[map()]);
+        prop_assert_eq!(encode().unwrap(), encode().unwrap());
+    }
+}
+
+#[cfg(feature = "serde")]
+#[test]
+fn an_option_that_would_decode_to_none_is_refused() {
+    assert!(Encoded::new(&Some(None::<u8>)).is_err() && Encoded::new(&Some(())).is_err());
+    assert_eq!(Encoded::new(&Some(Some(1))).unwrap().decode().unwrap(), Some(Some(1)));
+}

@@ -83,7 +83,7 @@ impl Member {
         self.log.propose(()).await.unwrap();
         let log = self.log.clone();
         let path = self.path();
-        let call = tokio::spawn(async move { log.backup(path).await });
+        let call = tokio::spawn(async move { log.local_backup(path).await });
         Backup { call, gate: self.gates.recv().await.unwrap() }
     }
 
@@ -153,7 +153,7 @@ async fn a_check_decodes_both_formats_and_finds_each_changed_byte_and_each_cut()
         let path = cluster.folder.path().join("backup");
         let log = cluster.open("s1", Program::new(version)).await.unwrap();
         log.propose(version).await.unwrap();
-        log.backup(&path).await.unwrap();
+        log.local_backup(&path).await.unwrap();
         let backup = check_backup(&path, |_, from| io::read_to_string(from)).unwrap();
         assert_eq!((backup.index, backup.command_version), (1, version));
         assert_eq!(backup.state, format!("[[1,{version}]]"));

@@ -37,7 +37,7 @@ async fn refuses(cluster: &Cluster, files: &Files, case: &str) -> bool {
     write_folder(&folder, files);
     match cluster.start("s1", Start::Existing, List::<u32>::default()).await {
         Ok(log) => {
-            let backup = log.backup(cluster.folder.path().join("backup")).await.unwrap();
+            let backup = log.local_backup(cluster.folder.path().join("backup")).await.unwrap();
             assert_eq!(backup, u64::from(COMMANDS), "{case}");
             assert_eq!(log.propose(COMMANDS).await, Ok(backup + 1), "{case}");
             let list = log.read(List::all).await.unwrap();

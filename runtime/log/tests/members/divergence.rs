@@ -46,7 +46,7 @@ fn forge(cluster: &Cluster, name: &str, command: u8) {
 /// Waits until a member refuses a backup, because a peer differs.
 async fn await_dispute(cluster: &Cluster, log: &Log<List<u32>>) {
     loop {
-        match log.backup(cluster.folder.path().join("backup")).await {
+        match log.local_backup(cluster.folder.path().join("backup")).await {
             Ok(_) => sleep(Duration::from_millis(10)).await,
             Err(why) => return assert!(why.to_string().contains("no majority confirms"), "{why}"),
         }
@@ -80,7 +80,7 @@ async fn an_outvoted_member_answers_nothing_and_starts_no_more() {
     // The operator can still get its commands.
     fs::remove_file(cluster.folder.path().join("s1/diverged")).unwrap();
     let alone = cluster.list("s1").await;
-    assert_eq!(alone.backup(cluster.folder.path().join("backup")).await.unwrap(), 3);
+    assert_eq!(alone.local_backup(cluster.folder.path().join("backup")).await.unwrap(), 3);
 }
 
 #[tokio::test]
@@ -154,7 +154,7 @@ async fn a_dispute_outlasts_a_restart_of_the_peer() {
     assert_no_repair(&cluster).await;
     let second = cluster.list("s2").await;
     for log in [&first, &second] {
-        log.backup(cluster.folder.path().join("backup")).await.unwrap_err();
+        log.local_backup(cluster.folder.path().join("backup")).await.unwrap_err();
     }
 }
 
@@ -165,7 +165,7 @@ async fn a_dispute_outlasts_a_restart_of_the_member_until_the_operator_ends_it()
         log.stop().await.unwrap();
     }
     let first = cluster.list("s1").await;
-    let refusal = first.backup(cluster.folder.path().join("backup")).await.unwrap_err();
+    let refusal = first.local_backup(cluster.folder.path().join("backup")).await.unwrap_err();
     assert!(refusal.to_string().contains("the file `disputed`"), "{refusal}");
     assert_no_repair(&cluster).await;
     first.stop().await.unwrap();

@@ -178,7 +178,7 @@ async fn a_state_machine_may_have_commands_whose_commits_the_node_has_lost() {
     let refused = cluster.open("s1", foreign).await;
     assert!(matches!(refused, Err(Failure::MachineAhead { applied: 4, .. })));
     let first = cluster.open("s1", List::<u32>(disk)).await.unwrap();
-    assert_eq!(first.backup(cluster.folder.path().join("backup")).await.unwrap(), 3);
+    assert_eq!(first.local_backup(cluster.folder.path().join("backup")).await.unwrap(), 3);
 }
 
 #[tokio::test]

@@ -144,12 +144,29 @@ async fn a_member_without_a_command_of_its_cluster_needs_a_majority_for_a_backup
         let mut cluster = Cluster::new(2);
         cluster.settings.call_timeout = Duration::from_millis(50);
         let alone = cluster.start("s1", start, List::<u32>::default()).await.unwrap();
-        let failure = alone.backup(&file).await.unwrap_err().to_string();
+        let failure = alone.local_backup(&file).await.unwrap_err().to_string();
         assert!(failure.contains("has applied no command of its cluster"), "{failure}");
         assert_eq!(fs::read(&file).unwrap(), before);
     }
     let cluster = Cluster::new(1);
     assert_eq!(cluster.list("s1").await.backup(&file).await.unwrap(), 0);
+}
+
+#[tokio::test]
+async fn a_backup_has_each_answered_command_or_fails() {
+    let mut cluster = Cluster::new(2);
+    let file = cluster.folder.path().join("backup");
+    let (first, second) = tokio::join!(cluster.list("s1"), cluster.list("s2"));
+    for number in 1..=10 {
+        let (proposer, other) = if number % 2 == 0 { (&first, &second) } else { (&second, &first) };
+        proposer.propose(number).await.unwrap();
+        assert_eq!(other.backup(&file).await.unwrap(), u64::from(number));
+    }
+    first.stop().await.unwrap();
+    second.stop().await.unwrap();
+    cluster.settings.call_timeout = Duration::from_millis(50);
+    let failure = cluster.list("s1").await.backup(&file).await.unwrap_err().to_string();
+    assert!(failure.contains("cannot confirm that it has all commands"), "{failure}");
 }
 
 /// The configuration of a cluster without its last location.

@@ -19,7 +19,7 @@ use crate::config::{Config, ConfigError};
 use crate::connection::{Connection, LocalDialer};
 use crate::directory::{Address, Directory};
 use crate::frame::{self, FrameError};
-use crate::handshake::{AcceptPolicy, Hello, MessageId, Negotiated, RestartGuard, TAKEN};
+use crate::handshake::{AcceptPolicy, Hello, MessageId, Negotiated, RestartGuard, TAKEN, Terms};
 use crate::inbox::{Delivery, Inbox, inbox};
 use crate::inputs::{InputError, InputRule};
 use crate::report::counters::Counters;
@@ -27,7 +27,7 @@ use crate::report::observe::{DialError, Loss, Reporter, Silent};
 use crate::signing::{LazySigner, PublicKeys, SignatureError, Verifier};
 use crate::socket::Acceptor;
 use crate::stop::{Stopper, Stopping};
-use crate::transport::link::{BACK_OFF, LinkContext, Route, dial};
+use crate::transport::link::{BACK_OFF, Congestion, LinkContext, Route, dial};
 use crate::transport::listener::{ConnectionSource, Listener};
 use crate::transport::security::Security;
 use crate::versions::translator::Translator;
@@ -72,7 +72,9 @@ pub enum ClientError {
     #[error("{0}")]
     TooLong(FrameError),
     /// An external location must not send the message.
-    #[error("the message is not sent: {0}; the configuration has `only-inputs = true`")]
+    #[error(
+        "the message is not sent: {0}; `only-inputs = false` in the configuration would allow that"
+    )]
     Input(#[from] InputError),
     /// A signed value in the message has no valid signature.
     #[error("the message cannot be sent: {0}")]
@@ -104,6 +106,7 @@ impl ClientError {
                 ConfigError::Invalid { .. }
                 | ConfigError::At { .. }
                 | ConfigError::MissingParameter { .. }
+                | ConfigError::Unprotected { .. }
                 | ConfigError::Several(_),
             )
             | Self::TooLong(_)
@@ -352,6 +355,8 @@ async fn connect_with_retry(
         at_once: false,
         stays_connected: false,
         admission: None,
+        terms: Terms::default(),
+        repeated: 0,
     };
     let (mut pause, pause_max) = BACK_OFF;
     loop {
@@ -416,7 +421,13 @@ pub(crate) async fn create_client_listener<S: Schema>(
         connection_source,
         guest_links: Arc::default(),
         local: LocalDialer::new().1,
-        policy: AcceptPolicy { fingerprint, at, known, restart_guard: RestartGuard::default() },
+        policy: AcceptPolicy {
+            fingerprint,
+            at,
+            known,
+            restart_guard: RestartGuard::default(),
+            acknowledging_run: None,
+        },
         directory: Directory::from_config(config),
         bulk: None,
         versions: Arc::new(Versions::for_client(Table::of(&**schema))),
@@ -428,6 +439,8 @@ pub(crate) async fn create_client_listener<S: Schema>(
         reporter,
         stopping,
         defers_verification: false,
+        receipts: Arc::default(),
+        congestion: Congestion::default(),
     };
     Ok(Listening { listener, inbox, first_attempts })
 }

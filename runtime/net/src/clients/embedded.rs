@@ -6,8 +6,8 @@
 //! which sends one message at a time, it has links like a node.
 //!
 //! Messages from nodes of the same program are passed without encoding and in order, and are never
-//! lost or rejected, no matter how many are queued. For other connections, the guarantees of
-//! [`link_to`](crate::link) apply.
+//! lost or rejected, no matter how many are queued. For other connections, the guarantees of a
+//! lossy [link](crate::link) apply.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -23,7 +23,7 @@ use crate::config::Config;
 use crate::connection::LocalDialer;
 use crate::directory::Directory;
 use crate::frame;
-use crate::handshake::{Hello, MessageId};
+use crate::handshake::{Hello, MessageId, Terms};
 use crate::inbox::{Delivery, Inbox, LocalSender};
 use crate::inputs::InputRule;
 use crate::report::counters::Counters;
@@ -117,9 +117,11 @@ impl<S: Schema> Sender<S> {
                 at_once: false,
                 stays_connected: false,
                 admission: None,
+                terms: Terms::default(),
+                repeated: 0,
             };
             let (link, work) =
-                Link::new(route, client_setup.reporter.clone(), client_setup.stopping.clone());
+                Link::lossy(route, client_setup.reporter.clone(), client_setup.stopping.clone());
             tasks.spawn(work);
             links.insert(place.loc, link);
         }

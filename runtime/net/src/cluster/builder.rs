@@ -8,7 +8,7 @@ use evc_runtime::{Header, Loc, Process, Schema};
 
 use super::foreground;
 use super::open::OpenNode;
-use super::{Cluster, Options, RunError, Setup};
+use super::{Cluster, Joining, Options, RunError, Setup};
 use crate::addresses::is_of_this_machine;
 use crate::clients::gateway::Gateways;
 use crate::config::{Config, Place, file_name};
@@ -43,7 +43,7 @@ pub struct ClusterBuilder<'c, P: Process, S: Schema<Msg = P::Msg>> {
     liars: Option<Vec<Loc>>,
     /// The cluster ID, if the directory is open.
     open_cluster: Option<u64>,
-    is_founder: bool,
+    joining: Joining,
 }
 
 /// [`Cluster::bind_gateways`] as a pointer, so that a program without gateways does not compile
@@ -67,7 +67,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             gateways: None,
             liars: None,
             open_cluster: None,
-            is_founder: false,
+            joining: Joining::default(),
         }
     }
 }
@@ -89,7 +89,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
     /// a [data folder](Self::data).
     pub fn open_node(mut self, node: OpenNode<P>) -> Self {
         self.open_cluster = Some(node.cluster);
-        self.is_founder = node.is_founder;
+        self.joining.is_founder = node.is_founder;
         self.node(node.at, Some(node.process))
     }
 
@@ -138,6 +138,21 @@ impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
         Self { keeps_history, ..self }
     }
 
+    /// Lets nodes that have no earlier state start without the peers that are down. Otherwise they
+    /// wait for all peers, because any of them may know of a state that was lost. Set this only for
+    /// the first start of a cluster.
+    pub fn without_peers(mut self, without_peers: bool) -> Self {
+        self.joining.without_peers = without_peers;
+        self
+    }
+
+    /// Lets the parameters `names` have other values than in the data folders and at the peers, for
+    /// a change at one node after the other. No check covers such a run.
+    pub fn changing(mut self, names: impl IntoIterator<Item = String>) -> Self {
+        self.joining.changing.extend(names);
+        self
+    }
+
     /// Replaces the six settings that [`Options`] has, including those that earlier calls have set.
     pub fn options(self, options: Options) -> Self {
         Self { options, ..self }
@@ -181,7 +196,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
         let histories = self.folders_with_history();
         let setup = Setup {
             directory: self.create_directory(),
-            is_founder: self.is_founder,
+            joining: self.joining,
             predecessor: self.predecessor,
             liars: self.liars.as_deref().unwrap_or_default(),
             check_reload: if self.liars.is_some() { check_addresses_are_local } else { |_| Ok(()) },

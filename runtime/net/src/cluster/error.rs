@@ -3,6 +3,7 @@
 use evc_runtime::Loc;
 use tokio::task::JoinError;
 
+use crate::clients::gateway::GatewayError;
 use crate::config::ConfigError;
 use crate::journal::DataError;
 
@@ -12,9 +13,33 @@ pub enum RunError {
     /// The location of a node is retired.
     #[error("`{0}` is retired for good; a node that takes its place needs a new name")]
     Retired(Loc),
+    /// A node has started without a state, but a peer knows an earlier life of it.
+    #[error(
+        "`{loc}` cannot rejoin its cluster, because it could contradict what it has sent before: \
+         {reason}. Start it with the `--data` that it had; or stop all nodes, and start all anew; \
+         or, if the protocol tolerates this, allow it with `crashes` and `recovery = \"fresh\"` in \
+         `[environment]`, and verify that"
+    )]
+    LostState {
+        /// The node's location.
+        loc: Loc,
+        /// What the peer has said.
+        reason: String,
+    },
+    /// A parameter that is to change does not exist.
+    #[error("`--change {name}`: `{file}` sets no parameter with this name")]
+    NoParameter {
+        /// The configuration.
+        file: String,
+        /// The name.
+        name: String,
+    },
     /// The configuration is wrong.
     #[error("{0}")]
     Config(#[from] ConfigError),
+    /// A gateway would be open to all users.
+    #[error("{0}")]
+    Gateway(#[from] GatewayError),
     /// There is nothing to run.
     #[error("no node to run: the configuration `{file}` has no internal location")]
     NoNodes {
@@ -49,7 +74,7 @@ pub enum RunError {
     #[error("cannot show states at {address}: {source}")]
     Inspection {
         /// The address.
-        address: std::net::SocketAddr,
+        address: String,
         /// The operating system's error.
         source: std::io::Error,
     },
@@ -120,7 +145,10 @@ impl RunError {
                 | ConfigError::WithoutSigning { .. },
             )
             | Self::External(_)
+            | Self::Gateway(_)
             | Self::Retired(_)
+            | Self::LostState { .. }
+            | Self::NoParameter { .. }
             | Self::Listen(_)
             | Self::Bind { .. }
             | Self::Metrics { .. }
@@ -135,6 +163,7 @@ impl RunError {
                 ConfigError::Invalid { .. }
                 | ConfigError::At { .. }
                 | ConfigError::MissingParameter { .. }
+                | ConfigError::Unprotected { .. }
                 | ConfigError::Several(_),
             )
             | Self::NoNodes { .. } => 1,

@@ -31,7 +31,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     /// # Errors
     /// As for [`Cluster::run`].
     pub async fn run_with_signals(self, config: &Config, signals: Signals) -> Result<(), RunError> {
-        run_and_handle_signals(self, &config.file, signals).await
+        run_and_handle_signals(self, config, signals).await
     }
 }
 
@@ -44,7 +44,7 @@ pub(super) fn bind_and_run<P: Process, S: Schema<Msg = P::Msg>>(
         // Install the handlers before the nodes can be reached, so that a signal always stops them
         // cleanly.
         let signals = Signals::new().map_err(RunError::System)?;
-        run_and_handle_signals(bind.await?, &config.file, signals).await
+        run_and_handle_signals(bind.await?, config, signals).await
     })?;
     if let Err(error) = &ended
         && streams::is_log_blocked()
@@ -56,10 +56,10 @@ pub(super) fn bind_and_run<P: Process, S: Schema<Msg = P::Msg>>(
 }
 
 /// Runs the nodes until a signal stops them. On SIGHUP, reloads the certificates and the
-/// configuration `file`, which must pass the cluster's reload check.
+/// file of `config`, which must pass the cluster's reload check.
 async fn run_and_handle_signals<P: Process, S: Schema<Msg = P::Msg>>(
     cluster: Cluster<P, S>,
-    file: &str,
+    config: &Config,
     mut signals: Signals,
 ) -> Result<(), RunError> {
     let hangup = Arc::new(Notify::new());
@@ -69,10 +69,11 @@ async fn run_and_handle_signals<P: Process, S: Schema<Msg = P::Msg>>(
     let certificates = cluster.certificates();
     let check = cluster.check_reload;
     following.spawn(reload_on_hangup(
-        file.to_owned(),
+        config.file.clone(),
         directory,
         certificates,
         check,
+        config.tls.is_some(),
         Arc::clone(&hangup),
     ));
     let stopper = cluster.stopper();

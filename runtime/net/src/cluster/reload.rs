@@ -23,6 +23,7 @@ pub(super) async fn reload_on_hangup(
     directory: Directory,
     certificates: Certificates,
     check: Check,
+    has_tls: bool,
     hangup: Arc<Notify>,
 ) {
     loop {
@@ -34,7 +35,7 @@ pub(super) async fn reload_on_hangup(
             for error in certificates.reload() {
                 warn!("the old certificates stay in use: {error}");
             }
-            reload_config(&file, &directory, check);
+            reload_config(&file, &directory, check, has_tls);
         };
         if let Err(error) = spawn_blocking(reload).await {
             warn!("the files are not read again because of a bug in this program: {error}");
@@ -44,9 +45,18 @@ pub(super) async fn reload_on_hangup(
 
 /// Reads the configuration `file` again, and applies its locations to `directory` if it passes
 /// `check`.
-fn reload_config(file: &str, directory: &Directory, check: Check) {
+fn reload_config(file: &str, directory: &Directory, check: Check, has_tls: bool) {
     let config = Config::read(Path::new(file)).map_err(RunError::from);
     let config = config.and_then(|config| check(&config).map(|()| config));
+    // New addresses get the TLS with which the nodes have started, whatever the file says now.
+    let config = config.and_then(|config| {
+        let checked = if has_tls {
+            Ok(())
+        } else {
+            Config { tls: None, ..config.clone() }.check_protection()
+        };
+        Ok(checked.map(|()| config)?)
+    });
     let config = match config {
         Ok(config) => config,
         Err(error) => return warn!("the addresses stay as they are: {error}"),

@@ -8,15 +8,13 @@ use evc_runtime::{Loc, Process, Schema};
 use evc_store::Notes;
 use tokio::time::Instant;
 
-use crate::directory::Directory;
 use crate::handshake::MessageId;
 use crate::journal::restart_notes::RestartNotes;
 use crate::journal::restore::Restorer;
-use crate::journal::snapshot::{MessageCounts, Timer};
-use crate::journal::{self, DataError, Journal, Reopened};
+use crate::journal::snapshot::{MessageCounts, Timer, Unacknowledged};
+use crate::journal::{self, DataError, Journal, Opening, Reopened};
 use crate::node::actions::instant_after;
 use crate::node::timers::{Delayed, Queues};
-use crate::stop::Stopping;
 use crate::versions::lineage::Lineage;
 
 /// The state in which a node starts.
@@ -28,6 +26,8 @@ pub(crate) struct Start<P: Process> {
     pub events: u64,
     pub queues: Queues<P::Msg>,
     pub counts: MessageCounts,
+    /// The messages that its reliable links have to send again.
+    pub unacknowledged: BTreeMap<Loc, Unacknowledged<P::Msg>>,
     /// Whether the node has handled events before, and continues with the same version and
     /// parameters.
     pub has_restarted: bool,
@@ -68,6 +68,7 @@ impl<P: Process> Start<P> {
             events: 0,
             queues: Queues::new(),
             counts: MessageCounts::default(),
+            unacknowledged: BTreeMap::new(),
             has_restarted: false,
             first,
             journal: None,
@@ -85,9 +86,7 @@ impl<P: Process> Start<P> {
         folder: &Path,
         restorer: Restorer<'_, P, S>,
         first: Vec<P::Msg>,
-        directory: &Directory,
-        is_founder: bool,
-        stopping: Stopping,
+        opening: Opening<'_>,
     ) -> Result<Self, DataError> {
         let Reopened {
             journal,
@@ -98,7 +97,7 @@ impl<P: Process> Start<P> {
             lineage,
             notes,
             restart_notes,
-        } = journal::open_and_recover(folder, restorer, directory, is_founder, stopping)?;
+        } = journal::open_and_recover(folder, restorer, opening)?;
         let now = Instant::now();
         let timers = snapshot.timers.into_iter().map(|(number, Timer { due, to, msg, sent })| {
             // The time during which the node was down does not count towards a timer.
@@ -117,6 +116,7 @@ impl<P: Process> Start<P> {
             first: first.into_iter().skip(snapshot.counts.initial).collect(),
             has_restarted: snapshot.events > 0 && !has_taken_over,
             counts: snapshot.counts,
+            unacknowledged: snapshot.unacknowledged,
             journal: Some(journal),
             recovery: ClientRecovery {
                 has_run: !is_new,

@@ -9,6 +9,7 @@ use crate::directory::Directory;
 use crate::journal::{DataError, Predecessor};
 use crate::signing::PublicKeys;
 use crate::versions::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
+use crate::versions::parameters::Parameters;
 use crate::versions::{VersionSettings, Versions};
 
 /// The inputs that determine the versions of a starting node.
@@ -17,6 +18,7 @@ pub(super) struct Node<'n> {
     pub directory: &'n Directory,
     /// The node's message types.
     pub table: Table,
+    pub parameters: Parameters,
     pub predecessor: Option<&'n Predecessor>,
 }
 
@@ -31,7 +33,7 @@ impl Node<'_> {
         start: &mut Start<P>,
         keys: &PublicKeys,
     ) -> Result<Versions, DataError> {
-        let Self { at, directory, table, predecessor } = self;
+        let Self { at, directory, table, parameters, predecessor } = self;
         let version = start
             .process
             .as_ref()
@@ -56,6 +58,7 @@ impl Node<'_> {
         let directory = Some(directory.clone());
         Ok(Versions::new(VersionSettings {
             table,
+            parameters,
             has_named_predecessor,
             directory,
             agreement,

@@ -1,7 +1,7 @@
-//! The challenge: a node with a data folder confirms that it remembers what a peer has seen of it.
+//! The challenge: a node confirms that it remembers what a peer has seen of it.
 //!
-//! It follows the acceptance in version 5. The accepting side first reads its older connections
-//! from that node to their end. Then it sends:
+//! It follows the acceptance from version 5 on. The accepting side first reads its older
+//! connections from that node to their end. Then it sends:
 //!
 //! ```text
 //! offset  bytes  what

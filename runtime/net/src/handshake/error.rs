@@ -58,6 +58,12 @@ pub enum HandshakeError {
     /// The two sides run incompatible versions of a specification, for the given reason.
     #[error("{0}")]
     Incompatible(String),
+    /// The two nodes have different values for the parameter with this name.
+    #[error(
+        "the two nodes have different values for the parameter `{0}`, or spell it differently; give all nodes the same \
+         configuration, or change it at one node after the other with `--change {0}`"
+    )]
+    Parameter(String),
     /// The peer claims to be a location that is not in the configuration.
     #[error("the peer says it is `{0}`, which the configuration does not have")]
     UnknownPeer(String),
@@ -78,11 +84,8 @@ pub enum HandshakeError {
         /// The location of this side.
         here: Loc,
     },
-    /// The peer has restarted, which the configuration forbids.
-    #[error(
-        "`{0}` was started again and has forgotten what it did, which `restart = false` in the \
-         configuration forbids"
-    )]
+    /// The peer has restarted without its state, which the configuration does not allow.
+    #[error("`{0}` was started again and has forgotten what it did")]
     Restarted(Loc),
     /// The peer kept its state on disk, and was started without it.
     #[error(
@@ -136,15 +139,14 @@ impl HandshakeError {
         matches!(self, Self::Cut(_) | Self::TimedOut)
     }
 
-    /// Returns the reason, if the error says that this side has lost its data folder, has a stale
-    /// copy, or is retired. A refusal is recognised by its text, which is the same in all released
+    /// Returns the reason, if the error says that this side has lost its state, has a stale copy
+    /// of it, or is retired. A refusal is recognised by its text, which is the same in all released
     /// versions.
     pub(crate) fn lost_state_reason(&self) -> Option<String> {
         match self {
             Self::StaleFolder(_) => Some(self.to_string()),
             Self::Refused { reason, .. }
-                if reason.contains("data folder") && reason.contains("has forgotten")
-                    || reason.contains(RETIRED) =>
+                if reason.contains("has forgotten") || reason.contains(RETIRED) =>
             {
                 Some(reason.clone())
             }
@@ -158,6 +160,7 @@ impl HandshakeError {
             Self::Version { .. }
             | Self::Fingerprint { .. }
             | Self::Incompatible(_)
+            | Self::Parameter(_)
             | Self::UnknownPeer(_)
             | Self::Retired(_)
             | Self::OtherCluster(_)
@@ -202,6 +205,7 @@ impl HandshakeError {
             | Self::Answer
             | Self::Tls(_)
             | Self::Incompatible(_)
+            | Self::Parameter(_)
             | Self::Retired(_)
             | Self::OtherCluster(_)
             | Self::Restarted(_)

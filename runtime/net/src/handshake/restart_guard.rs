@@ -40,7 +40,7 @@ impl MessageId {
     }
 }
 
-/// The run ID and the last start of each peer that has a data folder.
+/// The run ID and the last start of each peer.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Peers(BTreeMap<Loc, (u64, StartId)>);
 
@@ -112,23 +112,31 @@ impl Known {
 pub struct RestartGuard {
     /// The locations that the guard tracks; it ignores others.
     known: Arc<Mutex<BTreeMap<Loc, Option<Known>>>>,
-    /// Whether nodes without a data folder may restart.
-    may_restart: bool,
+    /// The nodes that may come back without their state.
+    forgetful: Vec<Loc>,
     /// The peers' starts as stored in the node's data folder. This lock is held while a peer's
     /// start is changed.
     peers: Arc<tokio::sync::Mutex<Peers>>,
     /// Notifies waiters that a start was recorded in `peers`.
     recorded: Arc<Notify>,
     note_writer: Option<NoteWriter>,
-    /// The signal that peers have confirmed the node's own folder, if it has one.
+    /// The signal that the peers have admitted this node; `None` at a client.
     admitted: Option<Arc<SetOnce<()>>>,
+    /// Notifies waiters that a peer has sent an inquiry, so that it is running.
+    inquired: Arc<Notify>,
 }
 
 impl RestartGuard {
-    /// Creates a guard for the locations `locs`.
-    pub fn new(locs: impl IntoIterator<Item = Loc>, may_restart: bool) -> Self {
+    /// Creates a guard for the locations `locs`, of which those in `forgetful` may come back
+    /// without their state.
+    pub fn new(locs: impl IntoIterator<Item = Loc>, forgetful: &[Loc]) -> Self {
         let known = Arc::new(Mutex::new(locs.into_iter().map(|loc| (loc, None)).collect()));
-        Self { known, may_restart, ..Self::default() }
+        Self { known, forgetful: forgetful.to_vec(), ..Self::default() }
+    }
+
+    /// Makes all connections but inquiries wait until `admitted` is set.
+    pub(crate) fn waiting_for(self, admitted: Arc<SetOnce<()>>) -> Self {
+        Self { admitted: Some(admitted), ..self }
     }
 
     /// Turns this guard into one for a node with a data folder, starting from the stored `peers`.
@@ -139,7 +147,6 @@ impl RestartGuard {
         next_received: &BTreeMap<Loc, MessageId>,
         peers: Peers,
         note_writer: NoteWriter,
-        admitted: Arc<SetOnce<()>>,
     ) -> Self {
         let mut all = self.lock();
         all.extend(peers.0.keys().map(|loc| (*loc, None)));
@@ -158,7 +165,7 @@ impl RestartGuard {
         }
         drop(all);
         let peers = Arc::new(peers.into());
-        Self { peers, note_writer: Some(note_writer), admitted: Some(admitted), ..self }
+        Self { peers, note_writer: Some(note_writer), ..self }
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<Loc, Option<Known>>> {
@@ -175,7 +182,17 @@ impl RestartGuard {
         self.lock().entry(loc).or_default();
     }
 
-    /// Waits until the peers have confirmed this node's data folder. Before that, the folder may be
+    /// Tells waiters that a peer has sent an inquiry.
+    pub(super) fn notice_inquiry(&self) {
+        self.inquired.notify_waiters();
+    }
+
+    /// Waits until some peer sends an inquiry after this call.
+    pub(crate) fn next_inquiry(&self) -> impl Future<Output = ()> {
+        self.inquired.notified()
+    }
+
+    /// Waits until the peers have admitted this node. Before that, its data folder may be
     /// stale, and the guard would reject healthy peers.
     pub(super) async fn wait_until_admitted(&self) {
         if let Some(admitted) = &self.admitted {
@@ -215,14 +232,13 @@ impl RestartGuard {
         Known::witnessed_in_run(self.observed_of(loc), run)
     }
 
-    /// Checks that `loc` still has the same run ID. Only a node without a data folder may change
-    /// it, and only if the configuration allows restarts.
+    /// Checks that `loc` still has the same run ID. Only a forgetful node may change it.
     pub(super) fn check_run(&self, loc: Loc, run: u64) -> Result<(), HandshakeError> {
         match self.observed_of(loc).map(|known| known.next.run) {
-            Some(before) if before == run => Ok(()),
+            Some(before) if before == run || self.forgetful.contains(&loc) => Ok(()),
             Some(before) if before & DURABLE != 0 => Err(HandshakeError::FolderLost(loc)),
-            Some(_) if !self.may_restart => Err(HandshakeError::Restarted(loc)),
-            Some(_) | None => Ok(()),
+            Some(_) => Err(HandshakeError::Restarted(loc)),
+            None => Ok(()),
         }
     }
 

@@ -19,6 +19,7 @@ fn policy() -> AcceptPolicy {
         at: q,
         known: vec![p, q],
         restart_guard: RestartGuard::default(),
+        acknowledging_run: None,
     }
 }
 
@@ -69,7 +70,7 @@ async fn both_sides_learn_both_fingerprints() {
 #[test]
 fn a_location_that_lasts_has_one_run() {
     let [p, q] = ["p", "q"].map(Loc::new);
-    let restart_guard = RestartGuard::new([p], false);
+    let restart_guard = RestartGuard::new([p], &[]);
     let admits =
         |(loc, run)| restart_guard.admit_unchallenged(loc, MessageId { run, number: 0 }).is_ok();
     let admitted = [(p, 1), (p, 1), (p, 2), (q, 1), (q, 2)].map(admits);
@@ -77,12 +78,15 @@ fn a_location_that_lasts_has_one_run() {
 }
 
 #[test]
-fn a_location_with_a_data_folder_has_one_run_everywhere() {
+fn a_location_with_a_data_folder_keeps_its_run() {
     let p = Loc::new("p");
     let kept = MessageId::restart_guard().run;
-    let restart_guard = RestartGuard::new([p], true);
+    let forgetful = RestartGuard::new([p], &[p]);
+    let may_come = |run| forgetful.admit_unchallenged(p, MessageId { run, number: 5 }).is_ok();
+    assert_eq!([1, 2, kept, 2].map(may_come), [true; 4]);
+    let restart_guard = RestartGuard::new([p], &[]);
     let admits = |run| restart_guard.admit_unchallenged(p, MessageId { run, number: 5 }).is_ok();
-    assert_eq!([1, 2, kept, kept, 2, kept ^ 1].map(admits), [true, true, true, true, false, false]);
+    assert_eq!([kept, kept, 2, kept ^ 1].map(admits), [true, true, false, false]);
     // An old copy of its folder has sent fewer messages than were received from it.
     assert!(restart_guard.record_next_message(p, None, MessageId { run: kept, number: 6 }));
     let old = restart_guard.admit_unchallenged(p, MessageId { run: kept, number: 5 });

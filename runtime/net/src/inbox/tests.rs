@@ -94,7 +94,7 @@ async fn each_node_of_the_program_has_its_own_limits() {
     let (inbox_sender, mut inbox) = inbox();
     let from = (Loc::new("a"), MessageId::begin());
     let max = LOCAL_MESSAGES_MAX;
-    let mut first = inbox_sender.node_sender();
+    let mut first = inbox_sender.node_sender(false);
     let mut second = first.clone();
     assert!((0..max).all(|number| first.push(from, number, 1).is_ok()));
     assert!(matches!(first.push(from, 7, 1), Err(PushError::Full(7))));

@@ -5,7 +5,6 @@ use evc_runtime::{Header, Loc, Schema, Signed, Tok, Value};
 
 use super::{InputError, InputRule};
 use crate::Config;
-use crate::tests::config_with;
 
 #[derive(Clone, Debug)]
 enum Msg {
@@ -49,7 +48,9 @@ evc_runtime::schema! {
 /// A configuration with a key at its top. `tree` is a value parameter and a data type.
 fn config(key: &str) -> Config {
     let parameters = "[parameters]\nSize = 'Nat'\nJob = 'Size*tree'\ntree = 'Int'\na = 'a'";
-    Config { constructors: vec!["Leaf".into(), "Node".into()], ..config_with(parameters, key) }
+    let text = format!("{key}\n[locations]\na = '127.0.0.1:1'\n{parameters}");
+    let config = Config::parse("test.toml", &text).unwrap();
+    Config { constructors: vec!["Leaf".into(), "Node".into()], ..config }
 }
 
 fn message(header: &str, body: &Value) -> Msg {
@@ -125,25 +126,17 @@ fn the_depth_of_a_value_needs_no_stack() {
 }
 
 #[test]
-fn only_the_key_refuses_and_only_external_locations() {
+fn other_messages_are_refused_unless_the_key_allows_them() {
     let schema = Messages::new();
-    let [a, client] = ["a", "client"].map(Loc::new);
     for key in ["", "only-inputs = false", "only-inputs = true"] {
         let rule = InputRule::from_config(&config(key), &schema).unwrap();
         for msg in [message("reset", &Value::Int(1)), message("count", &Value::Int(-1))] {
-            assert_eq!(
-                rule.check_received(a, client, &schema, &msg).is_err(),
-                key.ends_with("true")
-            );
+            assert_eq!(rule.enforce(&schema, &msg).is_err(), !key.ends_with("false"));
         }
-        assert_eq!(
-            rule.check_received(a, client, &schema, &message("count", &Value::Int(0))),
-            Ok(())
-        );
+        assert_eq!(rule.enforce(&schema, &message("count", &Value::Int(0))), Ok(()));
     }
 }
 
-/// The modules of older versions have no clause `inputs`.
 #[test]
 fn a_schema_without_inputs_cannot_keep_the_promise_of_the_key() {
     #[derive(Clone, Debug)]
@@ -157,12 +150,8 @@ fn a_schema_without_inputs_cannot_keep_the_promise_of_the_key() {
         0 add ["add"] "Int" => Add(n),
     }
     let schema = OldMessages::new();
-    let error =
-        InputRule::from_config(&config("only-inputs = true"), &schema).err().unwrap().to_string();
-    assert!(error.ends_with("generate its module again with this version of evc"), "{error}");
-    let rule = InputRule::from_config(&config(""), &schema).unwrap();
-    assert_eq!(
-        rule.check_received(Loc::new("a"), Loc::new("client"), &schema, &Old::Add(-1)),
-        Ok(())
-    );
+    let error = InputRule::from_config(&config(""), &schema).err().unwrap().to_string();
+    assert!(error.contains("with `only-inputs = false`"), "{error}");
+    let rule = InputRule::from_config(&config("only-inputs = false"), &schema).unwrap();
+    assert_eq!(rule.enforce(&schema, &Old::Add(-1)), Ok(()));
 }

@@ -1,5 +1,6 @@
 //! Barriers are the log entries that outgoing messages wait for, in a node whose specification
-//! handles restarts.
+//! handles restarts. A node with reliable links has none: it must remember each message from or to
+//! a peer, or a crash would repeat or lose that message.
 //!
 //! Such a node logs a barrier after each event whose loss a restart would not compensate for
 //! (`node/durability.rs`). A message waits only until the log is synced up to the last barrier. So

@@ -1,5 +1,6 @@
 //! Errors in the use of a data folder.
 
+use evc_base::quoted_list;
 use evc_store::StoreError;
 
 /// Why a node cannot keep its state.
@@ -77,6 +78,19 @@ pub enum DataError {
         folder: String,
         /// The part that has changed.
         what: &'static str,
+    },
+    /// The configuration has new values for parameters, and the change was not asked for.
+    #[error(
+        "the state in the folder `{folder}` was reached with other values of {}. No check covers a \
+         run in which parameters change: restore the old values, or add `--change {}`",
+        quoted_list(names),
+        names.join(" --change ")
+    )]
+    Parameters {
+        /// The folder.
+        folder: String,
+        /// The names of the parameters.
+        names: Vec<String>,
     },
     /// The log contains something that this program does not understand.
     #[error("the folder `{folder}` cannot be read: {problem}")]

@@ -224,6 +224,18 @@ impl Head {
         these.signs == those.signs && these.parameters.iter().all(is_same)
     }
 
+    /// Iterates over the parameters that have another value in the header `now`. Formats 1 and 2 do
+    /// not list them.
+    pub fn changed_parameters<'h>(&'h self, now: &'h Self) -> impl Iterator<Item = &'h str> {
+        let both = self.details.as_ref().zip(now.details.as_ref());
+        both.into_iter().flat_map(|(these, those)| {
+            let changed = these.parameters.iter().filter(|(name, text)| {
+                those.parameter_text(name).is_some_and(|other| other != text)
+            });
+            changed.map(|(name, _)| name.as_str())
+        })
+    }
+
     /// Describes how the header `now` differs from this one, if the difference could change the
     /// effects of replaying this log's events.
     pub fn replay_difference(&self, now: &Self) -> Option<&'static str> {

@@ -142,8 +142,16 @@ pub fn imitated_process<P: Process, S: Schema<Msg = P::Msg>>(
     };
     let run = kept.run.expect("a folder with a log has a run");
     let signs = is_signer(config, at);
-    let mut replay =
-        Replay { at, run, schema, signs, snapshot, fx: Effects::new(), on_event: None };
+    let mut replay = Replay {
+        at,
+        run,
+        is_reliable: false,
+        schema,
+        signs,
+        snapshot,
+        fx: Effects::new(),
+        on_event: None,
+    };
     for batch in kept.logs.iter().flat_map(|log| &log.batches) {
         replay
             .replay_batch(batch, None)
@@ -178,7 +186,16 @@ pub fn replay_from_start<P: Process, S: Schema<Msg = P::Msg>>(
     let run = kept.run.expect("a folder with a log has a run");
     let signs = is_signer(config, at);
     let on_event = Some(on_event);
-    let mut replay = Replay { at, run, schema, signs, snapshot, fx: Effects::new(), on_event };
+    let mut replay = Replay {
+        at,
+        run,
+        is_reliable: false,
+        schema,
+        signs,
+        snapshot,
+        fx: Effects::new(),
+        on_event,
+    };
     for (position, log) in kept.logs.iter().enumerate() {
         if position == logs_before_state
             && let Some(state) = kept.state.as_ref()

@@ -1,8 +1,9 @@
 //! Replays the events of a log: the process reaches the same state, and the node has the same
 //! messages to itself and the same timers.
 //!
-//! Messages to other locations are not sent again, because they may have arrived. Those to external
-//! locations are kept for clients in the same program, whose saved states do not include them.
+//! Messages to other nodes are kept for reliable links, which send them again with the same
+//! numbers. Those to external locations are kept for clients in the same program, whose saved
+//! states do not include them.
 
 use evc_runtime::trace::SendRecord;
 use evc_runtime::trace::live::{Origin, Sent};
@@ -33,6 +34,8 @@ pub(crate) struct Replay<'a, 's, P: Process, S> {
     pub run: u64,
     pub schema: &'a S,
     pub signs: bool,
+    /// Whether the node had reliable links when it wrote the current log.
+    pub is_reliable: bool,
     /// The state so far. Its `outputs` have an entry for each external location.
     pub snapshot: Snapshot<P, P::Msg>,
     pub fx: Effects<P::Msg>,
@@ -80,6 +83,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
             Entry::Action(msg) => msg,
             Entry::Barrier => {
                 snapshot.counts.epoch.advance();
+                // Only a node with lossy links logs barriers, and each changes the numbers.
+                self.is_reliable = false;
+                snapshot.unacknowledged.clear();
                 return Ok(());
             }
             Entry::Due(number) => {
@@ -189,7 +195,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
     }
 
     /// Replays the sending of `msg`: queues it if it goes to the node itself, and otherwise counts
-    /// it and keeps it if it is an output.
+    /// and keeps it.
     fn replay_send(&mut self, to: Loc, msg: P::Msg) {
         let is_forged = self.schema.authentic(&msg) && !self.signs;
         let msg = if is_forged { self.schema.mark(msg, false) } else { msg };
@@ -200,6 +206,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
         *self.snapshot.counts.sent.entry(to).or_default() += 1;
         if let Some(outputs) = self.snapshot.outputs.get_mut(&to) {
             outputs.push_back(msg);
+        } else if self.is_reliable {
+            self.snapshot.unacknowledged.entry(to).or_default().messages.push_back(Some(msg));
         }
     }
 }

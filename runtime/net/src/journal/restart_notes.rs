@@ -42,15 +42,15 @@ impl Stored {
     }
 
     /// Records the current start in the data folder, and determines whether all peers must confirm
-    /// the folder. `sent` counts the messages sent before this start. A founder's new folder gets
-    /// its file `origin` only when all peers have recorded the folder.
+    /// the folder. `sent` counts the messages sent before this start. A new folder gets its file
+    /// `origin` only then, if `if_new` has a reason to wait for the peers.
     pub fn record_start(
         self,
         at: Loc,
         path: &Path,
         sent: &BTreeMap<Loc, u64>,
         mut notes: Notes,
-        is_founding: bool,
+        if_new: Option<Unconfirmed>,
         stopping: Stopping,
     ) -> Result<RestartNotes, StoreError> {
         let Self { mut starts, peers: found, origin, refusal } = self;
@@ -62,13 +62,13 @@ impl Stored {
                 notes.write(note, &peers.to_bytes())?;
             }
         }
-        let unconfirmed = match (origin, creation_time(path)) {
-            (None, created) if is_founding => Some((Unconfirmed::New, created.unwrap_or_default())),
-            (Some(origin), Some(created)) if origin != created => {
+        let unconfirmed = match (origin, creation_time(path), if_new) {
+            (None, created, Some(reason)) => Some((reason, created.unwrap_or_default())),
+            (Some(origin), Some(created), _) if origin != created => {
                 Some((Unconfirmed::Copy, created))
             }
-            (None, Some(created)) => notes.write(Note::Origin, &created).map(|()| None)?,
-            (Some(_), Some(_)) | (_, None) => None,
+            (None, Some(created), None) => notes.write(Note::Origin, &created).map(|()| None)?,
+            (Some(_), _, _) | (None, None, None) => None,
         };
         let note_writer = NoteWriter::new(at, notes, stopping);
         let folder =

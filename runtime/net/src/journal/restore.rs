@@ -557,7 +557,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
         };
         let snapshot_events = snapshot.events;
         let run = kept.run.unwrap_or_default();
-        let mut replay = Replay { at, run, schema, signs, snapshot, fx: Effects::new(), on_event };
+        let fx = Effects::new();
+        let mut replay =
+            Replay { at, run, schema, signs, is_reliable: false, snapshot, fx, on_event };
         replay_logs(&folder, config, &mut replay)?;
         let repeated = replay.snapshot.events - snapshot_events;
         // A version also takes over from itself, for example if a Rust type in its state is new.
@@ -578,8 +580,12 @@ fn replay_logs<P: Process, S: Schema<Msg = P::Msg>>(
     for loc in config.external() {
         replay.snapshot.outputs.entry(loc).or_default();
     }
+    if config.has_lossy_links {
+        replay.snapshot.unacknowledged.clear();
+    }
     let table = Table::of(replay.schema);
     for (head, batches) in folder.logs_with_events() {
+        replay.is_reliable = !config.has_lossy_links;
         let stored = head.details.as_ref().map(|details| Arc::new(details.table.clone()));
         let numbers =
             stored.and_then(|stored| Renumbering::between(&stored, &table, &table.codecs));

@@ -14,7 +14,11 @@
 //! - the state of the process, with its length;
 //! - each client that keeps its state with that of the node, with its state;
 //! - after a takeover: each external location, with the messages to it since those states;
-//! - if the log has had a barrier: the epoch, after the previous part even if that is empty.
+//! - if the log has had a barrier: the epoch;
+//! - if a reliable link has a window: each such peer, with the number below which messages are
+//!   dropped, and its unacknowledged messages as values. The unit stands for a lost message.
+//!
+//! If one of the last three parts is there, so are those before it.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -36,6 +40,21 @@ pub(crate) struct Timer<M> {
     pub msg: M,
     /// The event that sent it.
     pub sent: Sent,
+}
+
+/// The last messages to a peer, which it may not have received.
+pub(crate) struct Unacknowledged<M> {
+    /// The messages up to the last one that the node has sent. `None` keeps the number of a lost
+    /// one.
+    pub messages: VecDeque<Option<M>>,
+    /// The number below which the link has dropped messages, because the peer was away.
+    pub dropped_before: u64,
+}
+
+impl<M> Default for Unacknowledged<M> {
+    fn default() -> Self {
+        Self { messages: VecDeque::new(), dropped_before: 0 }
+    }
 }
 
 /// The counts of the messages that a node has sent and received.
@@ -94,6 +113,8 @@ pub(crate) struct Snapshot<P, M> {
     pub clients: BTreeMap<Loc, Vec<u8>>,
     /// The messages sent to each external location since the clients' states were saved.
     pub outputs: BTreeMap<Loc, VecDeque<M>>,
+    /// What the reliable links have to send again.
+    pub unacknowledged: BTreeMap<Loc, Unacknowledged<M>>,
 }
 
 /// A node's state in a form that any version can read: the bytes of the process, and messages as
@@ -114,6 +135,7 @@ impl<P, M> Snapshot<P, M> {
             counts: MessageCounts::default(),
             clients: BTreeMap::new(),
             outputs: BTreeMap::new(),
+            unacknowledged: BTreeMap::new(),
         }
     }
 
@@ -129,8 +151,13 @@ impl<P, M> Snapshot<P, M> {
             self.timers.into_iter().filter_map(|(number, Timer { due, to, msg, sent })| {
                 Some((number, Timer { due, to, msg: convert(msg)?, sent }))
             });
+        let unacknowledged = self.unacknowledged.into_iter().map(|(to, window)| {
+            let messages = window.messages.into_iter().map(|msg| convert(msg?)).collect();
+            (to, Unacknowledged { messages, dropped_before: window.dropped_before })
+        });
         Snapshot {
             process,
+            unacknowledged: unacknowledged.collect(),
             own: all(self.own),
             timers: timers.collect(),
             delays: self.delays,
@@ -185,7 +212,8 @@ impl<P: Process> Snapshot<P, P::Msg> {
             wire::put_loc(*loc, &mut out);
             put_bytes(state, &mut out);
         }
-        let has_epoch = *epoch != Epoch::default();
+        let has_windows = !self.unacknowledged.is_empty();
+        let has_epoch = has_windows || *epoch != Epoch::default();
         if has_epoch || self.outputs.values().any(|messages| !messages.is_empty()) {
             wire::put_len(self.outputs.len(), &mut out);
             for (loc, messages) in &self.outputs {
@@ -198,6 +226,17 @@ impl<P: Process> Snapshot<P, P::Msg> {
         }
         if has_epoch {
             epoch.encode(&mut out);
+        }
+        if has_windows {
+            wire::put_len(self.unacknowledged.len(), &mut out);
+            for (to, Unacknowledged { messages, dropped_before }) in &self.unacknowledged {
+                wire::put_loc(*to, &mut out);
+                wire::put_u64(*dropped_before, &mut out);
+                wire::put_len(messages.len(), &mut out);
+                for msg in messages {
+                    msg.as_ref().map_or(Value::Unit, value).encode(&mut out);
+                }
+            }
         }
         out
     }
@@ -244,6 +283,13 @@ impl<'b> Stored<'b> {
         if input.remaining() > 0 {
             snapshot.counts.epoch = Epoch::decode(input)?;
         }
+        for _ in 0..if input.remaining() > 0 { input.take_len()? } else { 0 } {
+            let to = input.take_loc()?;
+            let dropped_before = input.take_u64()?;
+            let messages = (0..input.take_len()?).map(|_| take_message_or_loss(input));
+            let messages = messages.collect::<Result<_, _>>()?;
+            snapshot.unacknowledged.insert(to, Unacknowledged { messages, dropped_before });
+        }
         match input.remaining() {
             0 => Ok(snapshot),
             left => Err(WireError::TrailingBytes(left)),
@@ -265,8 +311,14 @@ pub(crate) fn read_event_count(state: &[u8]) -> Result<u64, WireError> {
 
 /// Reads a message. It was stored as a value, so that other versions can read it, too.
 fn take_message(input: &mut Reader<'_>) -> Result<Arc<Msg>, WireError> {
+    take_message_or_loss(input)?.ok_or(WireError::CarriedMessage)
+}
+
+/// Reads a message, or the unit that stands for a lost one.
+fn take_message_or_loss(input: &mut Reader<'_>) -> Result<Option<Arc<Msg>>, WireError> {
     match Value::decode(input)? {
-        Value::Msg(msg) => Ok(msg),
+        Value::Msg(msg) => Ok(Some(msg)),
+        Value::Unit => Ok(None),
         _ => Err(WireError::CarriedMessage),
     }
 }

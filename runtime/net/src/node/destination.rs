@@ -79,6 +79,10 @@ impl<M> Destinations<M> {
         self.locations.binary_search(&to).ok()
     }
 
+    pub fn iter(&self) -> impl Iterator<Item = (Loc, &Destination<M>)> {
+        self.locations.iter().copied().zip(&self.all)
+    }
+
     pub fn get(&self, to: Loc) -> Option<&Destination<M>> {
         self.all.get(self.position(to)?)
     }

@@ -24,7 +24,14 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
         for (peer, route) in self.routes.to_all_peers() {
             if self.destinations.get(peer.loc).is_none() {
-                let (link, work) = Link::new(route, self.reporter.clone(), self.stopping.clone());
+                let reporter = self.reporter.clone();
+                let stopping = self.stopping.clone();
+                let (link, work) = match self.routes.backpressure.clone() {
+                    Some(backpressure) if !peer.external => {
+                        Link::reliable(route, backpressure, reporter, stopping)
+                    }
+                    _ => Link::lossy(route, reporter, stopping),
+                };
                 self.links.spawn(work);
                 queues.push((peer.loc, link.length_gauge()));
                 let local_channel = local_channel(peer.loc);

@@ -92,6 +92,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             msg
         };
         if to == self.reporter.at {
+            if let [Some(no), Some(yes)] = &self.behind_messages
+                && (msg == *no || msg == *yes)
+            {
+                self.reporter.report_left_behind(msg == *yes);
+            }
             self.reporter.counters.count_sent(1);
             self.queues.own.push_back(msg);
             return Ok(());
@@ -154,6 +159,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         if let Err(error) = written {
             self.drop_unsendable(to, msg, Loss::TooLong(error), sent);
             return Ok(());
+        }
+        if let Some(journal) = self.journal.as_mut().filter(|_| !destination.external) {
+            journal.count_sent_bytes(self.frame.len());
         }
         let Destination { outbox, local_channel, .. } = destination;
         if !self.is_buffering || self.last || !outbox.try_reserve(self.frame.len()) {

@@ -12,6 +12,9 @@ use tokio::time::Instant;
 use self::wakeup::Wakeup;
 use crate::node::actions::instant_after;
 
+/// When this many of a node's messages to itself are queued, the queue is long.
+pub(crate) const OWN_MAX: usize = 1024;
+
 /// Messages that wait inside a node.
 pub(crate) struct Queues<M> {
     pub own: VecDeque<M>,
@@ -22,7 +25,17 @@ pub(crate) struct Queues<M> {
     pub wakeup: Wakeup,
     /// How many messages to itself the node handles before the next one from the inbox.
     pub own_first: usize,
+    /// The turn of the inbox, if it has one because `own` is long.
+    pub turn: Option<Turn>,
     pub events_in_a_row: u32,
+}
+
+/// A turn in which a node handles only the messages of others.
+pub(crate) struct Turn {
+    /// How many more messages the turn has.
+    left: usize,
+    /// The length of the node's own queue at which the turn ends early.
+    own_max: usize,
 }
 
 impl<M> Queues<M> {
@@ -33,7 +46,25 @@ impl<M> Queues<M> {
             delays: 0,
             wakeup: Wakeup::default(),
             own_first: 1,
+            turn: None,
             events_in_a_row: 0,
+        }
+    }
+
+    /// Decides whose turn it is after a message from the inbox. While the node's own queue is long,
+    /// the inbox gets as many events as that queue has messages, and then the queue gets as many.
+    /// The turn of the inbox ends early if it makes the queue much longer.
+    #[inline(always)]
+    pub fn count_message_of_others(&mut self) {
+        let length = self.own.len();
+        if length < OWN_MAX {
+            (self.own_first, self.turn) = (1, None);
+            return;
+        }
+        let turn = self.turn.get_or_insert(Turn { left: length, own_max: length + OWN_MAX });
+        turn.left -= 1;
+        if turn.left == 0 || length >= turn.own_max {
+            (self.own_first, self.turn) = (length, None);
         }
     }
 

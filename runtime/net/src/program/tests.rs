@@ -34,10 +34,16 @@ fn command_lines() {
         keeps_history: true,
         gateways: vec!["c=[::1]:7200".into(), "d=[::1]:7201".into()],
         only_inputs: true,
+        secret_file: Some("secret".into()),
+        is_open: false,
+        prints_outputs: false,
+        without_peers: true,
+        changing: vec!["size".into()],
     };
     let line = "--config c.toml --node a --node=b -n a --until done -q --metrics [::]:9000 \
                 --trace a.jsonl --data kept --history --log-time --node-number 2 --listen [::]:7000 \
-                --gateway c=[::1]:7200 --gateway=d=[::1]:7201 --only-inputs";
+                --gateway c=[::1]:7200 --gateway=d=[::1]:7201 --only-inputs \
+                --secret-file secret --no-outputs --without-peers --change size";
     assert_eq!(command(line), Ok(Command::Run(request.into())));
     let stepped = Ok(Command::Step(PathBuf::from("c.toml")));
     assert_eq!(command("--stepped --config c.toml"), stepped);
@@ -96,6 +102,11 @@ fn run(name: &str, parameters: &str, nodes: &[&str]) -> Result<(), (u8, String)>
         keeps_history: false,
         gateways: Vec::new(),
         only_inputs: false,
+        secret_file: None,
+        is_open: false,
+        prints_outputs: true,
+        without_peers: false,
+        changing: Vec::new(),
     };
     let result = run_nodes(&Generated::<Players>::MODULE, &request, &|_| None);
     std::fs::remove_file(path).unwrap();

@@ -38,12 +38,14 @@ pub(crate) enum Scope {
 }
 
 /// The causes of all errors that [`Counters`] count.
-pub(crate) const CAUSES: [(&str, Scope); 34] = [
+pub(crate) const CAUSES: [(&str, Scope); 37] = [
     ("fault", Scope::Node),
     ("lost: backlog full", Scope::Client),
+    ("lost: missed", Scope::Other),
     ("lost: no such location", Scope::Unknown),
     ("lost: not connected", Scope::Unknown),
     ("lost: only-inputs", Scope::Client),
+    ("lost: peer away", Scope::Other),
     ("lost: queue full", Scope::Other),
     ("lost: signature", Scope::Other),
     ("lost: stopped", Scope::Other),
@@ -60,6 +62,7 @@ pub(crate) const CAUSES: [(&str, Scope); 34] = [
     ("rejected: no handshake in time", Scope::Node),
     ("rejected: only-inputs", Scope::Node),
     ("rejected: oversized frame", Scope::Node),
+    ("rejected: parameters", Scope::Node),
     ("rejected: protocol version", Scope::Node),
     ("rejected: refused", Scope::Node),
     ("rejected: restarted", Scope::Node),
@@ -282,10 +285,20 @@ impl Counters {
     /// Counts an error with this `cause`, which may concern the location `of`. If the error should
     /// be logged now, returns the number of log lines suppressed since the last one.
     pub(crate) fn count_error(&self, cause: &'static str, of: Option<Loc>) -> Option<u64> {
+        self.count_errors(cause, of, 1)
+    }
+
+    /// Counts `count` errors that share one log line, like [`Self::count_error`].
+    pub(crate) fn count_errors(
+        &self,
+        cause: &'static str,
+        of: Option<Loc>,
+        count: u64,
+    ) -> Option<u64> {
         let now = Instant::now();
         let mut causes = lock_counts(&self.causes);
         let entry = causes.entry((cause, of)).or_default();
-        entry.count += 1;
+        entry.count = entry.count.saturating_add(count);
         let quiet = entry.logged.map(|last| now.duration_since(last));
         if quiet.is_some_and(|quiet| quiet < entry.interval) {
             entry.suppressed += 1;

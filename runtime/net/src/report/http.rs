@@ -13,13 +13,15 @@ use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Method, Request, Response, StatusCode, Version};
 use hyper_util::rt::TokioIo;
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpListener;
 use tokio::sync::oneshot;
 use tokio::task::{JoinHandle, yield_now};
 use tokio::time::{sleep, timeout};
 use tracing::debug;
 
 use crate::background::Background;
+use crate::connection::Connection;
+use crate::socket::local::LocalSocket;
 
 /// The maximum number of simultaneous HTTP clients. A further client displaces the oldest.
 pub(crate) const READERS_MAX: usize = 64;
@@ -51,13 +53,13 @@ type Pages =
     Arc<dyn Fn(Request<Incoming>) -> Pin<Box<dyn Future<Output = Page> + Send>> + Send + Sync>;
 
 /// Starts a server thread that answers HTTP requests with the result of `page`, until the returned
-/// handle is dropped.
+/// handle is dropped. That thread calls `socket`.
 ///
 /// # Errors
 /// If the system provides no thread.
 pub(crate) fn start_server<F: Future<Output = Page> + Send + 'static>(
     name: &'static str,
-    socket: std::net::TcpListener,
+    socket: impl FnOnce() -> std::io::Result<LocalSocket> + Send + 'static,
     page: impl Fn(Request<Incoming>) -> F + Send + Sync + 'static,
 ) -> std::io::Result<Background> {
     spawn_server_thread(name, socket, TIGHT, Arc::new(move |request| Box::pin(page(request))))
@@ -80,7 +82,7 @@ pub fn serve_pages(
         let stopped = |_| text_page(StatusCode::SERVICE_UNAVAILABLE, "the program has stopped\n");
         Box::pin(async move { answered.await.unwrap_or_else(stopped) })
     });
-    let _thread = spawn_server_thread("pages", socket, WIDE, pages)?;
+    let _thread = spawn_server_thread("pages", || adopt_socket(socket), WIDE, pages)?;
     for (request, answer) in &asked {
         // The client may have disconnected.
         drop(answer.send(page(&request).map(Full::from)));
@@ -88,19 +90,22 @@ pub fn serve_pages(
     Ok(())
 }
 
+/// Registers `socket` with the runtime of the calling thread, so that busy nodes do not delay it.
+pub(crate) fn adopt_socket(socket: std::net::TcpListener) -> std::io::Result<LocalSocket> {
+    TcpListener::from_std(socket).map(LocalSocket::Tcp)
+}
+
 fn spawn_server_thread(
     name: &'static str,
-    socket: std::net::TcpListener,
+    socket: impl FnOnce() -> std::io::Result<LocalSocket> + Send + 'static,
     limits: Limits,
     pages: Pages,
 ) -> std::io::Result<Background> {
-    Background::start(name, move || {
-        Ok(accept_connections(name, TcpListener::from_std(socket)?, limits, pages))
-    })
+    Background::start(name, move || Ok(accept_connections(name, socket()?, limits, pages)))
 }
 
 /// Accepts connections forever, and answers one request on each within the time limit.
-async fn accept_connections(name: &'static str, socket: TcpListener, limits: Limits, pages: Pages) {
+async fn accept_connections(name: &'static str, socket: LocalSocket, limits: Limits, pages: Pages) {
     let mut readers = VecDeque::<JoinHandle<()>>::new();
     loop {
         match socket.accept().await {
@@ -129,7 +134,7 @@ async fn accept_connections(name: &'static str, socket: TcpListener, limits: Lim
 }
 
 /// Reads one HTTP request from `stream`, and writes the response.
-async fn serve_request(stream: TcpStream, limits: Limits, pages: Pages) -> hyper::Result<()> {
+async fn serve_request(stream: Connection, limits: Limits, pages: Pages) -> hyper::Result<()> {
     let answer = move |request| {
         let pages = Arc::clone(&pages);
         async move { Ok::<_, Infallible>(validate_and_respond(request, pages).await) }

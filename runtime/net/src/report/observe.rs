@@ -6,6 +6,7 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use evc_base::count_with_noun;
 use evc_runtime::text::Spellings;
 use evc_runtime::wire::WireError;
 use evc_runtime::{Fault, Header, Loc, Schema, Value};
@@ -16,6 +17,7 @@ use crate::handshake::HandshakeError;
 use crate::inputs::InputError;
 use crate::report::counters::{CAUSES, Counters};
 use crate::report::printable::printable;
+use crate::report::readiness::Unready;
 use crate::report::recorder::Recorder;
 use crate::report::streams;
 use crate::signing::SignatureError;
@@ -128,8 +130,8 @@ pub enum DialError {
     /// The handshake failed.
     #[error("{0}")]
     Handshake(HandshakeError),
-    /// A connection was cut. The last messages written to it may not have arrived.
-    #[error("the connection was cut; messages sent last may be lost: {0}")]
+    /// A connection was cut. On a lossy link, the last messages may not have arrived.
+    #[error("the connection was cut: {0}")]
     Cut(std::io::Error),
 }
 
@@ -163,7 +165,7 @@ pub enum Rejection {
     #[error("`{0}` is an action, which cannot be sent")]
     Action(Header),
     /// The peer is an external location, which must not send the message.
-    #[error("{0}; the configuration has `only-inputs = true`")]
+    #[error("{0}; `only-inputs = false` in the configuration would allow that")]
     Input(InputError),
     /// The peer is a guest, which must not send the message.
     #[error("{0}; a guest sends only inputs")]
@@ -185,6 +187,7 @@ impl Rejection {
                 HandshakeError::Version { .. } => "rejected: protocol version",
                 HandshakeError::Fingerprint { .. } => "rejected: fingerprint",
                 HandshakeError::Incompatible(_) => "rejected: version",
+                HandshakeError::Parameter(_) => "rejected: parameters",
                 HandshakeError::UnknownPeer(_)
                 | HandshakeError::Retired(_)
                 | HandshakeError::OtherCluster(_) => "rejected: unknown peer",
@@ -264,6 +267,26 @@ impl Reporter {
             }
         }
         self.observer.lost(self.at, to, loss);
+    }
+
+    /// Reports that the peer `from` has dropped `count` messages while this node was away.
+    pub fn report_missed_messages(&self, from: Loc, count: u64) {
+        if let Some(suppressed) = self.counters.count_errors("lost: missed", Some(from), count) {
+            warn!(
+                "{}: has missed {} from {from}, because it was away or too slow{}",
+                self.at,
+                count_with_noun(count, "message"),
+                Suppressed(suppressed)
+            );
+        }
+    }
+
+    /// Reports that the node's process has said whether it can never catch up with its peers.
+    #[cold]
+    pub fn report_left_behind(&self, is_behind: bool) {
+        if self.counters.readiness().set(Unready::LeftBehind, is_behind) && is_behind {
+            error!("{}: is left behind: it has missed more than its peers keep", self.at);
+        }
     }
 
     /// Reports that a message was skipped because this version has no such `header`, and the peer

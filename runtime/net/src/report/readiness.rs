@@ -6,14 +6,15 @@ use std::sync::atomic::{AtomicU16, Ordering};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Unready {
-    /// The node is still asking its peers whether its data folder is the newest copy.
+    /// The node is still asking its peers whether they know of a state that it lacks.
     Unconfirmed,
     /// The node's data folder is new or stale, and a peer has seen messages of the node that the
     /// folder lacks.
     LostState,
     /// More peers reject the node's connections than accept them.
     Refused,
-    /// The node has missed so much that its protocol cannot catch up. The application reports this.
+    /// The node has missed so much that its protocol cannot catch up. Its process or the
+    /// application reports this.
     LeftBehind,
     /// The node's certificate, or that of its certificate authority, has expired.
     CertificateExpired,

@@ -40,8 +40,12 @@ impl Recorder {
     /// # Errors
     /// If the file cannot be written, is not a trace, or another program is writing to it.
     pub fn open(path: &Path, run: u64, liars: &[Loc]) -> io::Result<Self> {
-        let mut file =
-            OpenOptions::new().read(true).append(true).create(true).truncate(false).open(path)?;
+        let mut options = OpenOptions::new();
+        options.read(true).append(true).create(true).truncate(false);
+        // A trace has the bodies of all messages.
+        #[cfg(unix)]
+        std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+        let mut file = options.open(path)?;
         file.try_lock().map_err(|_| io::Error::other("another program is writing to it"))?;
         let mut text = String::new();
         let length = file.seek(SeekFrom::End(0))?;

@@ -32,7 +32,7 @@ const CONNECT_TIME_MAX: Duration = Duration::from_secs(5);
 const ATTEMPT_DELAY: Duration = Duration::from_millis(250);
 
 /// How many connections the system keeps until the node accepts them.
-const BACKLOG: u32 = 1024;
+pub(super) const BACKLOG: u32 = 1024;
 
 /// Listens at `host:port`. The host `[::]` stands for all addresses of the machine, even if it has
 /// only IPv4 or only IPv6.

@@ -3,12 +3,15 @@
 //! Such a socket is a file. A program that is killed leaves the file behind, and the next program
 //! replaces it.
 
+use std::fs::Permissions;
 use std::io::{self, ErrorKind};
-use std::os::unix::fs::{FileTypeExt, MetadataExt};
+use std::os::unix::fs::{FileTypeExt, MetadataExt, PermissionsExt};
 use std::path::Path;
 
-use tokio::net::{UnixListener, UnixStream};
+use tokio::net::{UnixListener, UnixSocket, UnixStream};
 use tracing::warn;
+
+use super::tcp::BACKLOG;
 
 /// A listener on a Unix socket, which removes the socket file when it is dropped.
 #[derive(Debug)]
@@ -23,15 +26,22 @@ pub struct Acceptor {
 type File = (u64, u64);
 
 impl Acceptor {
-    /// Creates the socket at a path, which must be free or a socket without a listener.
-    pub async fn bind(path: &str) -> io::Result<Self> {
-        let listener = match UnixListener::bind(path) {
+    /// Creates the socket at a path, which must be free or a socket without a listener. If it
+    /// `is_private`, only its owner can connect.
+    pub async fn bind(path: &str, is_private: bool) -> io::Result<Self> {
+        let socket = UnixSocket::new_stream()?;
+        match socket.bind(path) {
             Err(error) if error.kind() == ErrorKind::AddrInUse => {
                 remove_stale_socket(path, error).await?;
-                UnixListener::bind(path)?
+                socket.bind(path)?;
             }
             bound => bound?,
-        };
+        }
+        if is_private {
+            // Nobody can connect before the socket listens.
+            std::fs::set_permissions(path, Permissions::from_mode(0o600))?;
+        }
+        let listener = socket.listen(BACKLOG)?;
         Ok(Self { listener, path: path.into(), file: file_identity(path)? })
     }
 

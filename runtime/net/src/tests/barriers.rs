@@ -32,9 +32,7 @@ fn open(folder: &Folder, schema: &Messages) -> Journal<Msg> {
     journal::open_and_recover(
         &folder.0,
         restorer,
-        &Directory::from_config(&config),
-        false,
-        crate::Stopper::new().stop_signal(),
+        super::kit::opening(&Directory::from_config(&config)),
     )
     .unwrap()
     .journal

@@ -214,6 +214,8 @@ async fn nobody_speaks_for_another_location() {
         at_once: false,
         stays_connected: false,
         admission: None,
+        terms: crate::handshake::Terms::default(),
+        repeated: 0,
     };
     let address = super::kit::address(&config, "a");
     let dialled =

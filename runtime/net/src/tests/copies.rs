@@ -90,7 +90,7 @@ async fn an_old_copy_stays_refused_and_the_newest_one_comes_back() {
 
 #[tokio::test]
 async fn lost_messages_do_not_hide_that_a_snapshot_is_old() {
-    let config = config();
+    let config = Config { has_lossy_links: true, ..config() };
     let [data, snapshot] = ["gaps", "gaps-snapshot"].map(Folder::new);
     let mut client = client(&config).await;
     let a = start(&config, &data.0, &["a"]).await;
@@ -188,13 +188,11 @@ async fn a_folder_of_another_cluster_does_not_exclude_running_nodes() {
 
 #[tokio::test]
 async fn a_node_is_not_ready_while_its_peers_refuse_it() {
-    let config = config_with("", "boot = false\nrestart = false");
-    let mut a = kit::start(&config, &["a"]).await;
-    let mut b = kit::start(&config, &["b"]).await;
-    b.until(Seen::Reached(Loc::new("a"))).await;
-    a.until(Seen::Reached(Loc::new("b"))).await;
-    b.stop().await;
-    let b = kit::start(&config, &["b"]).await;
+    let config = config_with("[parameters]\nsize = 1", "boot = false");
+    let a = kit::start(&config, &["a"]).await;
+    let mut other = config.clone();
+    other.parameters[0].text = "2".into();
+    let b = kit::start(&other, &["b"]).await;
     until(&b, "b", Unready::Refused, true).await;
     a.stop().await;
     until(&b, "b", Unready::Refused, false).await;

@@ -14,8 +14,8 @@ use tokio::task::yield_now;
 
 use super::hostile::{framed, introduce};
 use super::kit::{
-    LIMIT, Messages, Running, Seen, client, config, exchange, msg, player, receive, send,
-    try_start, within,
+    LIMIT, Messages, Running, client, config, exchange, msg, player, receive, send, try_start,
+    within,
 };
 use crate::journal::entry::Entry;
 use crate::journal::restore::Restorer;
@@ -42,6 +42,7 @@ impl Drop for Folder {
 /// Starts nodes as soon as their last run has released the folder.
 pub async fn start(config: &Config, folder: &Path, nodes: &[&str]) -> Running {
     let data = Some(folder.to_owned());
+    let config = &Config { forgetful: Vec::new(), ..config.clone() };
     within(async {
         loop {
             let nodes = nodes.iter().map(|name| player(name)).collect();
@@ -97,9 +98,10 @@ async fn a_node_without_its_folder_is_refused() {
     running.kill().await;
     fs::remove_dir_all(folder.0.join("a")).unwrap();
     // The other node has been started again, too, and still knows the first run.
-    let mut running = start(&config, &folder.0, &["a", "b"]).await;
-    running.until(Seen::Rejected("rejected: restarted")).await;
-    running.stop().await;
+    let running = start(&config, &folder.0, &["a", "b"]).await;
+    assert!(
+        matches!(running.failure().await, RunError::LostState { loc, .. } if loc.name() == "a")
+    );
 }
 
 #[tokio::test]
@@ -142,9 +144,7 @@ async fn a_node_waits_for_its_state_when_the_next_log_is_long() {
     let mut journal = journal::open_and_recover(
         &folder.0,
         restorer,
-        &Directory::from_config(&config),
-        false,
-        crate::Stopper::new().stop_signal(),
+        super::kit::opening(&Directory::from_config(&config)),
     )
     .unwrap()
     .journal;

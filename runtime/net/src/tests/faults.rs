@@ -82,7 +82,7 @@ async fn an_address_in_use_is_named() {
 #[tokio::test]
 async fn an_address_of_another_machine_is_named() {
     // This address is reserved for documentation (TEST-NET-1).
-    let text = "[locations]\na = '192.0.2.1:7001'";
+    let text = "tls = false\n[locations]\na = '192.0.2.1:7001'";
     let error = refused(&Config::parse("far.toml", text).unwrap(), "a").await;
     assert!(matches!(error, RunError::Bind { .. }), "{error}");
     assert!(error.to_string().starts_with("cannot listen for `a` at 192.0.2.1:7001: "), "{error}");

@@ -13,7 +13,7 @@ use super::kit::{
 use crate::config::Config;
 use crate::frame;
 use crate::handshake::{self, Hello, MessageId, TAKEN};
-use crate::node::OWN_MAX;
+use crate::node::timers::OWN_MAX;
 use crate::transport::listener::CONNECTIONS_MAX;
 
 async fn connect(config: &Config) -> TcpStream {
@@ -100,11 +100,11 @@ async fn another_version() {
     let config = config();
     let mut nodes = start(&config, &["a", "b"]).await;
     let mut peer = connect(&config).await;
-    peer.write_all(b"evml\0\x07and what version 7 may say then").await.unwrap();
+    peer.write_all(b"evml\0\x08and what version 8 may say then").await.unwrap();
     nodes.until(Seen::Rejected("rejected: protocol version")).await;
     let mut answer = Vec::new();
     within(peer.read_to_end(&mut answer)).await.unwrap();
-    let reason = b"protocol version 4 is spoken here, not 7";
+    let reason = b"protocol version 4 is spoken here, not 8";
     let expected = [&b"evml\0\x04\x01\0"[..], &[reason.len() as u8], &reason[..]].concat();
     assert_eq!(answer, expected);
     exchange(&mut client(&config).await, 1).await;

@@ -8,7 +8,7 @@ use super::kit::{LIMIT, Messages, Seen, client, config, exchange, msg, player, s
 use crate::{Client, ClientError, Cluster, Config, Loss, Options, Silent};
 
 fn strict(config: &Config) -> Config {
-    Config { only_inputs: Some(true), ..config.clone() }
+    Config { only_inputs: true, ..config.clone() }
 }
 
 #[tokio::test]
@@ -48,7 +48,7 @@ async fn a_client_that_knows_the_rule_sends_nothing() {
     let error = client.send(Loc::new("a"), &msg("pong", 1), LIMIT).await.unwrap_err();
     assert_eq!(error.exit_code(), 1);
     let expected = "the message is not sent: expected an input (`start`, `burst`), found `pong`; \
-                    the configuration has `only-inputs = true`";
+                    `only-inputs = false` in the configuration would allow that";
     assert_eq!(error.to_string(), expected);
     let error = client.switch(1, &msg("pong", 1), false, LIMIT).await.unwrap_err();
     assert!(error.to_string().starts_with(expected), "{error}");

@@ -15,6 +15,8 @@ use evc_runtime::{
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
+use crate::directory::Directory;
+use crate::journal::Opening;
 use crate::report::observe::Reporter;
 use crate::transport::link::LinkContext;
 use crate::versions::Versions;
@@ -284,7 +286,7 @@ impl Program for Players {
 }
 
 /// The locations `a` and `b` and the external location `client`, on free ports and without boot
-/// messages.
+/// messages. The client may send any message, and the nodes may restart without their state.
 pub fn config() -> Config {
     config_with("", "boot = false")
 }
@@ -297,7 +299,9 @@ pub fn config_with(rest: &str, head: &str) -> Config {
         "{head}\n[locations]\na = '{a}'\nb = '{b}'\nclient = '{client}'\n\
          [groups]\nexternal = ['client']\n{rest}"
     );
-    Config::parse("test.toml", &text).unwrap()
+    let config = Config::parse("test.toml", &text).unwrap();
+    let forgetful = if head.contains("restart") { Vec::new() } else { config.internal().collect() };
+    Config { only_inputs: false, forgetful, ..config }
 }
 
 /// A free address that no other test in this program uses.
@@ -415,8 +419,9 @@ pub async fn try_start(
 ) -> Result<Running, RunError> {
     let (sender, seen) = mpsc::unbounded_channel();
     let options = options(Arc::new(Eyes(sender, events)));
-    let cluster =
-        Cluster::builder(config, Messages::new()).nodes(nodes).options(options).bind().await?;
+    let builder = Cluster::builder(config, Messages::new()).nodes(nodes).options(options);
+    // Most tests run only some of the nodes.
+    let cluster = builder.without_peers(true).bind().await?;
     let stopper = cluster.stopper();
     let addresses = cluster.addresses();
     let tallies = cluster.tallies();
@@ -496,4 +501,10 @@ pub async fn exchange(client: &mut Client<Messages>, n: i64) {
 pub fn link_context(fingerprint: u128) -> LinkContext {
     let versions = Versions::for_client(Table::unlisted(fingerprint));
     LinkContext { versions: Arc::new(versions), signer: None }
+}
+
+/// How a node with lossy links opens its folder, if it waits for no peer.
+pub fn opening(directory: &Directory) -> Opening<'_> {
+    let stopping = Stopper::new().stop_signal();
+    Opening { directory, if_new: None, changing: None, receipts: None, stopping }
 }

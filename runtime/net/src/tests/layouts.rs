@@ -58,9 +58,7 @@ async fn a_killed_node_restarts_once_before_its_state_gets_another_layout() {
         journal::open_and_recover(
             &folder.0,
             restorer,
-            &Directory::from_config(config),
-            false,
-            crate::Stopper::new().stop_signal(),
+            super::kit::opening(&Directory::from_config(config)),
         )
         .unwrap()
     };

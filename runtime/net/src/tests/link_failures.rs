@@ -20,6 +20,7 @@ fn moved(config: &Config, name: &str, address: String) -> Config {
     let mut config = config.clone();
     let place = config.places.iter_mut().find(|place| place.loc.name() == name);
     place.unwrap().address = address;
+    config.waives_tls = true;
     config
 }
 
@@ -48,8 +49,8 @@ async fn connections_that_are_cut_all_the_time() {
     let through = moved(&config, "b", socket.local_addr().unwrap().to_string());
     // Some cuts are inside a message, others between two.
     let passing = tokio::spawn(pass_on(socket, address(&config, "b"), CUTS, 200));
-    let mut a = start(&through, &["a"]).await;
     let b = start(&config, &["b"]).await;
+    let mut a = start(&through, &["a"]).await;
     let mut client = client(&config).await;
     let mut sent = 0;
     let mut cuts = 0;
@@ -100,6 +101,7 @@ async fn a_peer_that_does_not_read_costs_little() {
         at,
         known: vec![Loc::new("a")],
         restart_guard: RestartGuard::default(),
+        acknowledging_run: None,
     };
     handshake::accept(&mut silent, &policy, &Proof::NotAsked).await.unwrap();
     // Far more than the queue and the system's buffers can hold.

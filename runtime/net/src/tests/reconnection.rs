@@ -59,7 +59,7 @@ async fn a_peer_that_must_not_restart_is_refused() {
     b.stop().await;
     let b = start(&config, &["b"]).await;
     a.until(Seen::Rejected("rejected: restarted")).await;
-    b.stop().await;
+    assert!(matches!(b.failure().await, crate::RunError::LostState { .. }));
     a.stop().await;
 }
 
@@ -116,7 +116,7 @@ fn numbered(number: u32) -> Vec<u8> {
 fn policy(from: Loc, to: Loc) -> AcceptPolicy {
     let known = vec![from];
     let restart_guard = RestartGuard::default();
-    AcceptPolicy { fingerprint: 1, at: to, known, restart_guard }
+    AcceptPolicy { fingerprint: 1, at: to, known, restart_guard, acknowledging_run: None }
 }
 
 #[tokio::test]
@@ -139,8 +139,10 @@ async fn cuts_within_messages_repeat_nothing_and_keep_the_order() {
         at_once: false,
         stays_connected: false,
         admission: None,
+        terms: crate::handshake::Terms::default(),
+        repeated: 0,
     };
-    let (link, work) = Link::new(route, reporter, stopper.stop_signal());
+    let (link, work) = Link::lossy(route, reporter, stopper.stop_signal());
     let work = tokio::spawn(work);
     let policy = policy(from, to);
     let mut received = Vec::new();
@@ -189,8 +191,10 @@ async fn a_node_of_the_same_program_is_reached_without_a_socket() {
         at_once: false,
         stays_connected: false,
         admission: None,
+        terms: crate::handshake::Terms::default(),
+        repeated: 0,
     };
-    let (link, work) = Link::new(route, reporter, stopper.stop_signal());
+    let (link, work) = Link::lossy(route, reporter, stopper.stop_signal());
     let work = tokio::spawn(work);
     link.push_with_retries(&numbered(7)).await.unwrap();
     drop(link);
@@ -224,8 +228,10 @@ async fn a_peer_that_takes_nothing_any_more_is_left() {
         at_once: false,
         stays_connected: false,
         admission: None,
+        terms: crate::handshake::Terms::default(),
+        repeated: 0,
     };
-    let (link, work) = Link::new(route, reporter, stopper.stop_signal());
+    let (link, work) = Link::lossy(route, reporter, stopper.stop_signal());
     let work = tokio::spawn(work);
     let policy = policy(from, to);
     link.push_with_retries(&numbered(0)).await.unwrap();

@@ -58,7 +58,7 @@ async fn bursts_of_any_lengths_fill_a_queue_exactly_and_in_order() {
         let numbers: Vec<i64> = bursts.iter().flat_map(|length| 1..=*length).collect();
         // This client listens at another address, so the node's link cannot write yet.
         let elsewhere = format!(
-            "[locations]\na = '{}'\nclient = '{}'\n[groups]\nexternal = ['client']",
+            "only-inputs = false\n[locations]\na = '{}'\nclient = '{}'\n[groups]\nexternal = ['client']",
             address(&config, "a"),
             unused()
         );
@@ -135,12 +135,19 @@ async fn boot_first_then_initial_messages() {
                    [[messages]]\nto = 'b'\nheader = 'done'\nvalue = '8'\n\
                    [[messages]]\nto = 'a'\nheader = 'done'\nvalue = '9'\n";
     let config = config_with(initial, "boot = true");
+    let other = start(&config, &["b"]).await;
     let mut nodes = start_with(&config, vec![player("a")], None, true).await;
+    let mut next_event = async || loop {
+        if let Seen::Event(event) = nodes.seen.recv().await.unwrap() {
+            return event;
+        }
+    };
     for expected in ["- a evc boot ()", "- a done 7", "- a done 9"] {
-        assert_eq!(nodes.seen.recv().await, Some(Seen::Event(expected.into())));
+        assert_eq!(next_event().await, expected);
     }
     send(&client(&config).await, "a", msg("done", 10)).await;
-    assert_eq!(nodes.seen.recv().await, Some(Seen::Event("client a done 10".into())));
+    assert_eq!(next_event().await, "client a done 10");
+    other.stop().await;
     nodes.stop().await;
 }
 

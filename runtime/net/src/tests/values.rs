@@ -105,7 +105,8 @@ fn config(rest: &str) -> Config {
         "boot = false\n[locations]\na = '{a}'\nb = '{b}'\nc = '{c}'\nclient = '{client}'\n\
          [groups]\nexternal = ['client']\n{rest}"
     );
-    Config::parse("test.toml", &text).unwrap()
+    let config = Config::parse("test.toml", &text).unwrap();
+    Config { only_inputs: false, forgetful: config.internal().collect(), ..config }
 }
 
 struct Running {

@@ -13,7 +13,7 @@ use evc_runtime::Loc;
 use tokio::sync::mpsc;
 
 use crate::directory::Address;
-use crate::handshake::Hello;
+use crate::handshake::{Hello, Terms};
 use crate::report::observe::DialError;
 use crate::transport::link::{LinkContext, Route, dial};
 use crate::transport::routes::Routes;
@@ -59,6 +59,8 @@ impl Dialer {
             stays_connected: false,
             // A wrong address says nothing about whether peers accept this node.
             admission: None,
+            terms: Terms::default(),
+            repeated: 0,
         };
         let (connection, _) = dial(&route, Purpose::Bulk).await?;
         Ok(Box::new(connection))

@@ -5,9 +5,11 @@
 //! node and other connections continue.
 //!
 //! If the inbox is full, the listener stops reading, which blocks the peer's writes (backpressure).
+//! It also stops reading from clients while a link of the node is congested.
 //! The number of connections is limited. Silent peers are disconnected when the time for the
 //! [handshake] is over, or sooner if a new connection needs the slot.
 
+mod acknowledgements;
 mod guests;
 mod order;
 mod reassembly;
@@ -19,14 +21,15 @@ use std::time::Duration;
 
 use evc_runtime::wire::Reader;
 use evc_runtime::{Loc, Schema};
-use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
-use tokio::sync::{Semaphore, mpsc};
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, join, sink, split};
+use tokio::sync::{Notify, Semaphore, mpsc};
 use tokio::task::{AbortHandle, JoinError, JoinSet};
 use tokio::time::sleep;
 use tracing::{error, info, warn};
 
+use self::acknowledgements::acknowledge;
 use self::guests::FirstAttempt;
-use self::order::ConnectionOrder;
+use self::order::{ConnectionGuard, ConnectionOrder};
 use self::reassembly::{Budget, Reassembly};
 use crate::connection::{Connection, Stream};
 use crate::directory::{Address, Directory};
@@ -37,6 +40,7 @@ use crate::handshake::{
 use crate::host::BoxFuture;
 use crate::inbox::{Delivery, InboxSender, SIZE_MAX};
 use crate::inputs::InputRule;
+use crate::receipts::Receipts;
 use crate::report::metrics::Gauge;
 use crate::report::observe::{Rejection, Reporter};
 use crate::signing::unverified::ConnectionState;
@@ -46,7 +50,7 @@ use crate::socket::{Acceptor, Peer};
 use crate::starts::StartId;
 use crate::stop::Stopping;
 use crate::transport::guest_links::GuestLinks;
-use crate::transport::link::BACK_OFF;
+use crate::transport::link::{BACK_OFF, Congestion};
 use crate::transport::security::Security;
 use crate::versions::renumbering::{Renumbered, Renumbering};
 use crate::versions::{Purpose, Versions};
@@ -94,6 +98,8 @@ pub(crate) struct Listener<S: Schema> {
     pub stopping: Stopping,
     /// Whether the node verifies messages with few signatures itself.
     pub defers_verification: bool,
+    pub receipts: Arc<Receipts>,
+    pub congestion: Congestion,
 }
 
 impl<S: Schema> Listener<S> {
@@ -120,6 +126,8 @@ impl<S: Schema> Listener<S> {
             reporter,
             mut stopping,
             defers_verification,
+            receipts,
+            congestion,
         } = self;
         let connections_max = CONNECTIONS_MAX.max(2 * policy.known.len());
         let connection_order = ConnectionOrder::new(connections_max / policy.known.len().max(1));
@@ -140,6 +148,8 @@ impl<S: Schema> Listener<S> {
             guest_links,
             guest_permits: Semaphore::new(GUEST_CONNECTIONS_MAX),
             defers_verification,
+            receipts,
+            congestion,
         });
         let (mut socket, address) = match connection_source {
             ConnectionSource::Socket(socket, address) => (socket, address),
@@ -275,6 +285,8 @@ struct Shared<S: Schema> {
     /// One permit for each further connection of a guest.
     guest_permits: Semaphore,
     defers_verification: bool,
+    receipts: Arc<Receipts>,
+    congestion: Congestion,
 }
 
 /// Waits until the node has rejected a message of the connection. Never completes if `origin` is
@@ -288,6 +300,20 @@ async fn wait_for_rejection(origin: Option<&ConnectionState>) -> SignatureError 
 
 /// The result of a handshake.
 type Accepted = Result<(BufReader<Connection>, Hello, Negotiated), HandshakeError>;
+
+/// A connection for messages, after its handshake and its challenge.
+struct AcceptedLink<'a> {
+    from: Loc,
+    /// The ID of its first message.
+    first: MessageId,
+    /// The peer's start, if it has answered a challenge.
+    start: Option<StartId>,
+    negotiated: &'a Negotiated,
+    /// Whether the peer is a node of this program.
+    is_local: bool,
+    /// The signal that there may be something to acknowledge.
+    has_read: &'a Notify,
+}
 
 /// The kind of a peer, which decides what it may send.
 #[derive(Clone, Copy)]
@@ -396,25 +422,26 @@ impl<S: Schema> Shared<S> {
         }
     }
 
-    /// Tests whether the data folder of the peer `from` is stale, and returns the peer's start.
-    /// Records the start, unless the connection is an inquiry. With an open directory, an inquiry
-    /// also records a new peer and confirms that to it, because founders rely on this.
+    /// Tests whether the peer `from` has lost state, and returns the peer's start. Records the
+    /// start, unless the connection is an inquiry. An inquiry that introduces a new peer records it
+    /// and confirms that. With an open directory all inquiries do so, because founders rely on it.
     async fn challenge_and_record_start(
         &self,
         stream: &mut BufReader<Connection>,
         from: Loc,
         run: u64,
-        purpose: Purpose,
+        Negotiated { purpose, terms, .. }: &Negotiated,
     ) -> Result<StartId, HandshakeError> {
         let guard = &self.policy.restart_guard;
         let witnessed = guard.witnessed(from, run);
         let start = handshake::challenge_peer(stream, witnessed).await?;
         let start = start.ok_or(HandshakeError::StaleFolder(from))?;
-        let is_open_inquiry = purpose == Purpose::Inquiry && self.directory.is_open();
-        if purpose != Purpose::Inquiry || is_open_inquiry && !guard.has_recorded(from).await {
+        let is_inquiry = *purpose == Purpose::Inquiry;
+        let introduces = is_inquiry && (terms.introduces || self.directory.is_open());
+        if !is_inquiry || introduces && !guard.has_recorded(from).await {
             guard.record_peer_start(from, run, start, witnessed).await?;
         }
-        if is_open_inquiry {
+        if introduces {
             handshake::confirm_run_recorded(stream).await;
         }
         Ok(start)
@@ -429,17 +456,51 @@ impl<S: Schema> Shared<S> {
         negotiated: &Negotiated,
         is_local: bool,
     ) -> Result<(), Rejection> {
-        let mut connection_guard = self.connection_order.wait_for_turn(from, first.run).await;
+        let connection_guard = self.connection_order.wait_for_turn(from, first.run).await;
         let mut start = None;
         if negotiated.is_challenged {
-            let challenged = self
-                .challenge_and_record_start(&mut stream, from, first.run, negotiated.purpose)
-                .await;
+            let challenged =
+                self.challenge_and_record_start(&mut stream, from, first.run, negotiated).await;
             start = Some(challenged.map_err(Rejection::Handshake)?);
         }
         if negotiated.purpose == Purpose::Inquiry {
             return Ok(());
         }
+        let guard = &self.policy.restart_guard;
+        let dropped = MessageId { number: negotiated.terms.dropped_before, ..first };
+        let missed = dropped.number.saturating_sub(guard.witnessed(from, first.run).next);
+        if missed > 0 && guard.record_next_message(from, start, dropped) {
+            self.reporter.report_missed_messages(from, missed);
+        }
+        let has_read = Notify::new();
+        let accepted =
+            AcceptedLink { from, first, start, negotiated, is_local, has_read: &has_read };
+        let mut writer = None;
+        if negotiated.acknowledging_run.is_some() {
+            let (reader, writer_half) = split(stream);
+            writer = Some(writer_half);
+            stream = BufReader::new(Connection::plain(join(reader, sink())));
+        }
+        let acknowledging = async {
+            let Some(writer) = writer else { return std::future::pending().await };
+            acknowledge(writer, &self.receipts, &has_read, from, first.run).await
+        };
+        tokio::select! {
+            biased;
+            received = self.receive_messages(stream, accepted, connection_guard) => received,
+            never = acknowledging => match never {},
+        }
+    }
+
+    /// Delivers the messages of an `accepted` link to the inbox, until the peer ends the connection
+    /// or `connection_guard` expires.
+    async fn receive_messages(
+        &self,
+        mut stream: BufReader<Connection>,
+        accepted: AcceptedLink<'_>,
+        mut connection_guard: ConnectionGuard,
+    ) -> Result<(), Rejection> {
+        let AcceptedLink { from, first, start, negotiated, is_local, has_read } = accepted;
         let duplicates = self.policy.restart_guard.count_duplicates(from, first);
         let mut position = Position { next: first, duplicates };
         let reassembly = Reassembly { budget: &self.budget, from, is_local };
@@ -465,6 +526,9 @@ impl<S: Schema> Shared<S> {
             let Some(share) = read.map_err(Rejection::Frame)? else { break };
             connection_guard.mark_used();
             self.reporter.counters.record_contact(from);
+            if !matches!(role, Role::Node) {
+                self.congestion.wait_until_clear().await;
+            }
             self.inbox.wait_for_room().await;
             let admits_names = self.directory.is_open() || self.directory.has_guests();
             let source = Source { from, role, negotiated, numbers: numbers.as_ref(), admits_names };
@@ -481,11 +545,19 @@ impl<S: Schema> Shared<S> {
                 self.inbox.deliver(&mut batch.deliveries, reservation);
                 return Err(Rejection::Handshake(HandshakeError::Retired(from)));
             }
-            if !self.policy.restart_guard.record_next_message(from, start, position.next)
-                || !self.inbox.deliver(&mut batch.deliveries, reservation)
-            {
-                // The peer has started again, or the node has stopped. Closing without the last
-                // byte informs the peer.
+            if !self.policy.restart_guard.record_next_message(from, start, position.next) {
+                // The peer has started again.
+                batch.deliveries.clear();
+                self.inbox.deliver(&mut batch.deliveries, reservation);
+                return Ok(());
+            }
+            if negotiated.acknowledging_run.is_some() {
+                let last = batch.deliveries.back().and_then(|last| last.from);
+                self.receipts.record_read(from, position.next, last.map(|(_, id)| id));
+                has_read.notify_one();
+            }
+            if !self.inbox.deliver(&mut batch.deliveries, reservation) {
+                // The node has stopped. Closing without the last byte informs the peer.
                 return Ok(());
             }
             stream.consume(verified.and(decoded)?);
@@ -597,9 +669,7 @@ impl<S: Schema> Shared<S> {
         match role {
             Role::Node => {}
             Role::Client => {
-                let admitted =
-                    self.input_rule.check_received(self.reporter.at, from, &*self.schema, &msg);
-                admitted.map_err(Rejection::Input)?;
+                self.input_rule.enforce(&*self.schema, &msg).map_err(Rejection::Input)?;
             }
             Role::Guest => self.input_rule.check(&*self.schema, &msg).map_err(Rejection::Guest)?,
         }

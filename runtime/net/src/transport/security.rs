@@ -29,8 +29,9 @@ impl Security {
     /// Loads the security settings that `config` requires for the location `at`.
     ///
     /// # Errors
-    /// If a certificate or key cannot be used, or this program has no TLS.
+    /// If a certificate or key cannot be used, this program has no TLS, or the addresses need it.
     pub fn from_config(config: &Config, at: Loc) -> Result<Self, ConfigError> {
+        config.check_protection()?;
         let Some(files) = &config.tls else { return Ok(Self::Open) };
         let at = config.guest_pattern(at).map_or(at, Loc::new);
         #[cfg(feature = "tls")]

@@ -30,6 +30,7 @@ fn system_with(types: Vec<TypeDef>) -> System {
         procedures: Vec::new(),
         machines: Vec::new(),
         root: MachineId(0),
+        constraints: Vec::new(),
         carries: Vec::new(),
         firsts: Vec::new(),
         aliases: Vec::new(),

@@ -1,9 +1,11 @@
 //! Determines whether a step may fail at run time. Such a step consumes its message but is not an
 //! event. So a ranking has to assume that no step fails, unless the code rules that out.
 //!
-//! The analysis reads all code of the lowered specification, whether or not a run reaches it. It
+//! The analysis reads all code of the steps, whether or not a run reaches it. It
 //! cannot read the functions that a configuration supplies, so each verdict assumes that they
 //! return.
+
+use std::collections::BTreeSet;
 
 use evc_ir::ranges::Ranges;
 use evc_ir::summaries::Summaries;
@@ -17,9 +19,7 @@ pub(crate) fn may_fault(system: &System) -> bool {
     for action in &root.actions {
         visit::each_stmt(&action.body, &mut |stmt| stmts.push(stmt));
     }
-    if stmts.iter().copied().any(faults_by_itself)
-        || system.functions.iter().any(|function| function.is_recursive)
-    {
+    if stmts.iter().copied().any(faults_by_itself) {
         return true;
     }
 
@@ -29,10 +29,21 @@ pub(crate) fn may_fault(system: &System) -> bool {
         wholes.extend(action.guard.iter().chain(action.key.iter().map(|(_, value)| value)));
     }
     wholes.extend(stmts.into_iter().flat_map(visit::exprs));
-    wholes.extend(system.functions.iter().map(|function| &function.body));
+    // Functions that only constraints call are no part of a step.
+    let mut called = BTreeSet::new();
     let mut exprs = Vec::new();
-    for whole in wholes {
-        visit::each_subexpr(whole, &mut |expr| exprs.push(expr));
+    while let Some(whole) = wholes.pop() {
+        visit::each_subexpr(whole, &mut |expr| {
+            if let ExprKind::Invoke(id, _) = expr.kind
+                && called.insert(id)
+            {
+                wholes.push(&system[id].body);
+            }
+            exprs.push(expr);
+        });
+    }
+    if called.iter().any(|id| system[*id].is_recursive) {
+        return true;
     }
     let summaries = Summaries::with_ranges(&system.functions, Ranges::analyse(system));
     exprs.into_iter().any(|expr| match expr.kind {

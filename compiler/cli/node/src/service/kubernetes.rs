@@ -24,6 +24,9 @@ pub struct Pods<'a> {
 }
 
 impl<'a> Pods<'a> {
+    /// The address at which each node listens.
+    pub const LISTEN: &'static str = "[::]:7000";
+
     /// Describes the pods for `deployment`. Each pod runs its entry of `programs` from the
     /// container `image`.
     pub fn new(
@@ -33,7 +36,6 @@ impl<'a> Pods<'a> {
         image: &'a str,
     ) -> Self {
         let mut configuration = deployment.configuration.clone();
-        configuration.only_inputs.get_or_insert(true);
         let nodes = configuration.places.locations.iter_mut().filter(|location| !location.external);
         for (number, node) in nodes.enumerate() {
             node.address = format!("{name}-{number}.{name}:{PORT}");
@@ -138,6 +140,7 @@ impl<'a> Pods<'a> {
         let label = quoted_scalar(name);
         let command = self.container_command_yaml();
         let image = quoted_scalar(self.image);
+        let listen = Self::LISTEN;
         let mut text = format!(
             "securityContext:\n  \
                runAsNonRoot: true\n  runAsUser: 1000\n  runAsGroup: 1000\n  fsGroup: 1000\n  \
@@ -155,7 +158,8 @@ impl<'a> Pods<'a> {
                  args:\n      \
                    - --config=/etc/{name}/{name}.toml\n      \
                    - --node-number=$(NUMBER)\n      \
-                   - --listen=[::]:{PORT}\n      \
+                   - --listen={listen}\n      \
+                   - --no-outputs\n      \
                    - --data=/var/lib/{name}\n      \
                    - --metrics=[::]:{METRICS}\n    \
                  env:\n      \

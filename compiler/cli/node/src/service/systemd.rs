@@ -28,8 +28,6 @@ pub struct Units<'a> {
     pub programs: &'a [String],
     /// All locations.
     pub places: &'a [Place],
-    /// Whether the units set `only-inputs`, because the configuration does not have that key.
-    pub sets_only_inputs: bool,
 }
 
 /// A Unix socket that nodes under systemd cannot create or reach.
@@ -67,7 +65,6 @@ impl Units<'_> {
         let at = file_name(node.loc);
         // Only command lines have variables.
         let node = escape_for_unit(node.loc.name()).replace('$', "$$");
-        let only_inputs = if self.sets_only_inputs { "--only-inputs \\\n    " } else { "" };
         let text = format!(
             "[Unit]\n\
              Description={name}: the node {at}\n\
@@ -79,9 +76,10 @@ impl Units<'_> {
              [Service]\n\
              ExecStart=/usr/local/bin/{program} \\\n    \
                  --config /etc/{name}/{name}.toml \\\n    \
-                 --node \"{node}\" \\\n    \
+                 \"--node={node}\" \\\n    \
                  --data /var/lib/{name}/{at} \\\n    \
-                 {only_inputs}--metrics 127.0.0.1:{metrics}\n\
+                 --no-outputs \\\n    \
+                 --metrics 127.0.0.1:{metrics}\n\
              # The node reads its configuration and its certificates again.\n\
              ExecReload=/bin/kill -HUP $MAINPID\n\
              User={user}\n\

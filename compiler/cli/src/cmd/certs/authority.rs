@@ -10,7 +10,7 @@ use rcgen::{
     KeyUsagePurpose, PublicKeyData, date_time_ymd,
 };
 
-use crate::credentials::{append_advice, save, save_private};
+use crate::credentials::{append_advice, save, save_pair};
 use crate::failure::{Outcome, environment_error};
 
 /// An authority with its private key.
@@ -25,7 +25,7 @@ pub struct Authority {
 }
 
 impl Authority {
-    /// Reads the authority from its certificate at `path` and the `.key` file next to it.
+    /// Reads the authority from its certificate at `path` and its [key](key_path).
     pub fn load(path: &Path) -> Outcome<Self> {
         Self::read_and_check(path).map_err(|problem| {
             environment_error(format!(
@@ -43,7 +43,10 @@ impl Authority {
     /// Reads the certificate at `path` and its key, and checks that `evc certs` made the
     /// certificate with that key.
     fn read_and_check(path: &Path) -> Result<Self, String> {
-        let key = path.with_extension("key");
+        // Up to evc 0.1.3, the key lay beside the certificate.
+        let beside = path.with_extension("key");
+        let key =
+            Some(key_path(path)).filter(|key| key.exists() || !beside.exists()).unwrap_or(beside);
         let text = evc_driver::loader::read(&key).map_err(|error| error.to_string())?;
         let pair =
             KeyPair::from_pem(&text).map_err(|error| format!("`{}`: {error}", key.display()))?;
@@ -65,10 +68,10 @@ impl Authority {
     /// Creates an authority whose certificate is written to `path` and expires at `end`. Appends a
     /// description of its files to `told`.
     pub fn create(path: &Path, end: Time, replace: bool, told: &mut String) -> Outcome<Self> {
-        let key = path.with_extension("key");
+        let key = key_path(path);
         let pair = KeyPair::generate().map_err(environment_error)?;
-        save(path, &self_signed_pem(&pair, end)?, replace)?;
-        let advice = save_private(&key, &pair.serialize_pem(), replace)?;
+        let certificate = self_signed_pem(&pair, end)?;
+        let advice = save_pair((path, &certificate), (&key, &pair.serialize_pem()), replace)?;
         *told += &format!(
             "{}: the authority's certificate, which every node needs\n\
              {}: its key, which signs further certificates; do not copy it to the nodes\n",
@@ -76,6 +79,11 @@ impl Authority {
             key.display()
         );
         append_advice(told, advice);
+        let earlier = path.with_extension("key");
+        if earlier.exists() {
+            *told +=
+                &format!("{}: the key of the earlier authority; remove it\n", earlier.display());
+        }
         Ok(Self { path: path.to_owned(), pair, end, has_others: false })
     }
 
@@ -119,10 +127,24 @@ impl Authority {
             vec![ExtendedKeyUsagePurpose::ClientAuth, ExtendedKeyUsagePurpose::ServerAuth];
         let issuer = Issuer::new(authority_params(&self.pair), &self.pair);
         let signed = params.signed_by(&pair, &issuer).map_err(environment_error)?;
-        // A key without its certificate is useless, so both are replaced.
-        save(certificate, &signed.pem(), true)?;
-        save_private(key, &pair.serialize_pem(), true)
+        save_pair((certificate, &signed.pem()), (key, &pair.serialize_pem()), true)
     }
+}
+
+/// Returns the path of the key for the authority's `certificate`. It lies outside the folder that
+/// nodes need: `certs/authority.pem` has the key `certs-private/authority.key`.
+fn key_path(certificate: &Path) -> PathBuf {
+    let folder = certificate.parent().unwrap_or(Path::new(""));
+    let private = match folder.file_name() {
+        Some(name) => folder.with_file_name(format!("{}-private", name.display())),
+        // A path such as `.` does not spell the name of its folder.
+        None => {
+            let real = folder.join(".").canonicalize().unwrap_or_default();
+            let name = real.file_name().unwrap_or("authority".as_ref());
+            folder.join(format!("../{}-private", name.display()))
+        }
+    };
+    private.join(certificate.with_extension("key").file_name().unwrap_or_default())
 }
 
 /// Returns a self-signed authority certificate for the key `pair` that expires at `end`, in PEM

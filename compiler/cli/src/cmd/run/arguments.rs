@@ -50,23 +50,38 @@ pub struct Arguments {
     /// Take over from this older version of the specification
     #[arg(long, value_name = "OLD", conflicts_with = "byzantine")]
     pub from: Option<String>,
+    /// At the first start, do not wait for the nodes that are down
+    #[arg(long)]
+    pub without_peers: bool,
+    /// Let this parameter differ from its stored value and from that of peers; repeatable
+    #[arg(long, value_name = "NAME")]
+    pub change: Vec<String>,
     /// Let these nodes lie, as in `n3,n4`: a test, for clusters whose nodes all run on this machine
     #[arg(long, value_name = "NODES", conflicts_with = "data")]
     pub byzantine: Option<String>,
     /// The seed of what liars do
     #[arg(long, default_value_t = 0, requires = "byzantine")]
     pub seed: u64,
-    /// Act as this external location for programs that speak JSON lines at a loopback address;
-    /// repeatable
+    /// Act as this external location for programs that speak JSON lines at unix:PATH or a loopback
+    /// address; repeatable
     #[arg(long, value_name = "[NAME=]ADDR", conflicts_with = "byzantine")]
     pub gateway: Vec<String>,
-    /// Accept only inputs from clients, as with `only-inputs = true`
+    /// The secret that programs have to show at the loopback addresses of gateways and `--inspect`
+    #[arg(long, value_name = "FILE")]
+    pub secret_file: Option<PathBuf>,
+    /// Let every user of this machine use these loopback addresses
+    #[arg(long, conflicts_with = "secret_file")]
+    pub open: bool,
+    /// Accept only inputs from clients, even if the configuration has `only-inputs = false`
     #[arg(long)]
     pub only_inputs: bool,
+    /// Do not print the outputs
+    #[arg(long)]
+    pub no_outputs: bool,
     /// Serve Prometheus metrics at http://ADDR/metrics
     #[arg(long, value_name = "ADDR")]
     pub metrics: Option<String>,
-    /// Serve the states of the nodes as JSON at http://ADDR/state; ADDR is a loopback address
+    /// Serve the states of the nodes as JSON over HTTP, at unix:PATH or a loopback address
     #[arg(long, value_name = "ADDR", conflicts_with = "byzantine")]
     pub inspect: Option<String>,
     /// Append a trace to a file, for `evc sim --replay`

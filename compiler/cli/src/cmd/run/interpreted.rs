@@ -1,9 +1,11 @@
 //! Runs interpreted nodes in this process.
 
+use std::sync::Arc;
+
 use evc_api::upgrade::OldVersion;
 use evc_deployment::install_interpreted;
-use evc_net::{Console, Gateways, Log, Options};
-use evc_node::Nodes;
+use evc_net::{Console, Gateways, Log, Options, Silent};
+use evc_node::{Nodes, Settings};
 use evc_runtime::{Header, Loc};
 
 use super::arguments::Arguments;
@@ -29,14 +31,13 @@ pub fn run(
     let metrics = arguments.metrics.clone();
     let trace = arguments.trace.clone();
     let data = arguments.data.clone();
-    let observer = Console::of(&program.schema());
+    let observer =
+        if arguments.no_outputs { Arc::new(Silent) } else { Console::of(&program.schema()) };
     let options = Options { until, observer, listen, metrics, trace, data };
     let failed = |error: evc_net::RunError| error_with_exit_code(&error, error.exit_code());
     let schema = program.schema();
     let mut config = deployment.config.clone();
-    if arguments.only_inputs {
-        config.only_inputs = Some(true);
-    }
+    config.only_inputs |= arguments.only_inputs;
     let nodes = match &arguments.byzantine {
         Some(names) => {
             let liars = evc_sim::parse_byzantine_nodes(names, deployment)?;
@@ -45,7 +46,15 @@ pub fn run(
         None => Nodes::honest(nodes),
     };
     let predecessor = predecessor::of(deployment, old)?;
-    nodes.run(&config, schema, options, arguments.history, predecessor, gateways).map_err(failed)
+    let settings = Settings {
+        options,
+        keeps_history: arguments.history,
+        without_peers: arguments.without_peers,
+        changing: arguments.change.clone(),
+        predecessor,
+        gateways,
+    };
+    nodes.run(&config, schema, settings).map_err(failed)
 }
 
 /// Returns the nodes that `--node` and `--node-number` select, or all nodes if neither is given.

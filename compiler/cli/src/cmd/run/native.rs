@@ -26,7 +26,7 @@ pub fn run(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>
     let mut command = std::process::Command::new(&binary);
     command.arg("--config").arg(package.config_for_program(deployment, &arguments.config)?);
     for name in &arguments.node {
-        command.args(["--node", name]);
+        command.arg(format!("--node={name}"));
     }
     if let Some(number) = arguments.node_number {
         command.args(["--node-number", &number.to_string()]);
@@ -40,8 +40,21 @@ pub fn run(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>
     for gateway in &arguments.gateway {
         command.arg(format!("--gateway={gateway}"));
     }
-    if arguments.only_inputs {
-        command.arg("--only-inputs");
+    for name in &arguments.change {
+        command.args(["--change", name]);
+    }
+    if let Some(secret_file) = &arguments.secret_file {
+        command.arg("--secret-file").arg(secret_file);
+    }
+    for (is_given, flag) in [
+        (arguments.history, "--history"),
+        (arguments.without_peers, "--without-peers"),
+        (arguments.open, "--open"),
+        (arguments.only_inputs, "--only-inputs"),
+        (arguments.no_outputs, "--no-outputs"),
+        (arguments.log_time, "--log-time"),
+    ] {
+        command.args(is_given.then_some(flag));
     }
     if let Some(metrics) = &arguments.metrics {
         command.args(["--metrics", metrics]);
@@ -52,16 +65,10 @@ pub fn run(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>
     if let Some(data) = &arguments.data {
         command.arg("--data").arg(data);
     }
-    if arguments.history {
-        command.arg("--history");
-    }
     if let Some(trace) = &arguments.trace {
         command.arg("--trace").arg(trace);
     }
     command.args(["--log", arguments.log_level()]);
-    if arguments.log_time {
-        command.arg("--log-time");
-    }
     // The program has no option for colours, but it respects these variables.
     if terminal::is_stderr_coloured() {
         command.env_remove("NO_COLOR").env("CLICOLOR_FORCE", "1");

@@ -29,6 +29,12 @@ pub struct Arguments {
     /// The external location to act as [default: the only one of the configuration]
     #[arg(long, value_name = "NAME")]
     pub from: Option<String>,
+    /// Send through the gateway at unix:PATH or a loopback address, as its location
+    #[arg(long, value_name = "ADDR", conflicts_with_all = ["from", "sign", "when_upgraded"])]
+    pub gateway: Option<String>,
+    /// The secret of that gateway
+    #[arg(long, value_name = "FILE", requires = "gateway")]
+    pub secret_file: Option<PathBuf>,
     /// Wait for an answer with this header
     #[arg(long, value_name = "HEADER")]
     pub wait: Option<String>,

@@ -5,8 +5,10 @@ use std::time::Duration;
 use evc_interp::Messages;
 use evc_ir::TypeKind;
 use evc_net::client::messages_of;
+use evc_net::gateway::GatewayClient;
 use evc_net::{Client, ClientError, printable};
-use evc_runtime::{Header, Loc};
+use evc_runtime::{Header, Loc, Value};
+use tokio::time::timeout;
 
 use super::arguments::Arguments;
 use crate::deployment::Session;
@@ -67,13 +69,52 @@ pub async fn send_and_wait(
             switched.await.map_err(environment_error)?;
         }
     }
+    print_answers(deployment, arguments, async |patience| Ok(client.receive(patience).await)).await
+}
+
+/// Sends a message to `to` through the gateway at `address`, and with `--wait` prints the answers.
+pub async fn send_through_gateway(
+    deployment: &Session,
+    address: &str,
+    to: Loc,
+    header: &Header,
+    body: &Value,
+    arguments: &Arguments,
+) -> Outcome {
+    let schema = deployment.program()?.schema();
+    let sending = async {
+        let secret_file = arguments.secret_file.as_deref();
+        let mut client =
+            GatewayClient::connect(address, secret_file, &deployment.config, schema).await?;
+        if arguments.wait.is_some() {
+            client.subscribe().await?;
+        }
+        client.send(to, header, body).await.map(|()| client)
+    };
+    let seconds = arguments.timeout;
+    let late = |_| environment_error(format!("the gateway has not replied within {seconds} s"));
+    let sent = timeout(Duration::from_secs(seconds), sending).await.map_err(late)?;
+    let mut client = sent.map_err(environment_error)?;
+    print_answers(deployment, arguments, async |patience| {
+        timeout(patience, client.receive()).await.ok().transpose().map_err(environment_error)
+    })
+    .await
+}
+
+/// With `--wait`, prints the answers until the expected header has arrived. `receive` returns the
+/// next answer, unless none arrives in the given time.
+async fn print_answers(
+    deployment: &Session,
+    arguments: &Arguments,
+    mut receive: impl AsyncFnMut(Duration) -> Outcome<Option<(Loc, Header, Value)>>,
+) -> Outcome {
     let Some(wait) = &arguments.wait else { return Ok(()) };
     let wanted = Header::new(wait.split_whitespace());
     let remembered = deployment.remembered();
     let mut found = false;
-    let mut patience = patience;
+    let mut patience = Duration::from_secs(arguments.timeout);
     let mut further = 0;
-    while let Some((from, header, value)) = client.receive(patience).await {
+    while let Some((from, header, value)) = receive(patience).await? {
         let value = remembered.spellings.body(&header, &value);
         print(&(printable(&format!("{from}  {header} {value}")) + "\n"))?;
         found |= header == wanted;

@@ -119,6 +119,18 @@ fn the_parts_of_a_simulation_add_up_to_the_whole() {
 }
 
 #[test]
+fn parts_join_whatever_the_order_of_their_claims() {
+    let claim = "invariant small on value in Value == value < 3 ;;\nclass Write";
+    let project = Project::new("order of claims", &REGISTER.replace("class Write", claim));
+    let part =
+        |claims, part| project.parts(&format!("verify FILES --search swarm {claims}"), &[part]);
+    let parts =
+        part("--only grows --only small", "0/2") + &part("--only small --only grows", "1/2");
+    let joined = project.told("join -", &parts);
+    assert!(joined.starts_with("2 of 2 parts\n"), "{joined}");
+}
+
+#[test]
 fn the_shortest_counterexample_can_be_replayed() {
     let project = Project::new("counterexample", REGISTER);
     let mut text = String::new();
@@ -503,7 +515,7 @@ fn the_pods_of_an_indexed_job_make_the_whole_search() {
 fn jobs_and_parts_keep_their_overrides() {
     let text = REGISTER.replace("input start", "parameter most : Int\ninput start");
     let project = Project::new("overrides", &text.replace("old <= new", "new <= most"));
-    project.write("r.toml", &format!("parameters.most = 2\n{CONFIG}"));
+    project.write("r.toml", &format!("tls = false\nparameters.most = 2\n{CONFIG}"));
     project.run("service FILES --with most=(3-2) --for slurm --parts 2 -- sim --runs 4", "");
     let tasks = project.tasks(&project.read("register-search.sbatch"), "SLURM_ARRAY_TASK_ID", 2);
     assert_eq!(project.run("join -", &tasks).status, Some(1), "{tasks}");

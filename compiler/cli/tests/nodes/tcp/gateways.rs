@@ -22,7 +22,7 @@ fn start(folder: &Path) -> Node {
     let addresses = Addresses::fresh(&example("dispatch.toml")).expect("there are free ports");
     let config = folder.join("dispatch.toml");
     fs::write(&config, addresses.text()).expect("the folder can be written");
-    let mut command = evc(&["run", DISPATCH, "--gateway", "worker=127.0.0.1:0"]);
+    let mut command = evc(&["run", DISPATCH, "--gateway", "worker=127.0.0.1:0", "--open"]);
     command.arg("--config").arg(config).arg("--data").arg(folder.join("data"));
     Node::start(&mut command, folder, "dispatcher")
 }

@@ -8,7 +8,7 @@ use crate::cluster::{Node, free_port};
 use crate::command::{Ended, end_of, evc, folder, root};
 use crate::gateway::Peer;
 
-/// A node of `numbers.evml` with two configurations: `strict.toml` has the key, `open.toml` not.
+/// A node of `numbers.evml` with two configurations: only `open.toml` has `only-inputs = false`.
 struct Site(PathBuf);
 
 impl Site {
@@ -21,8 +21,8 @@ impl Site {
             free_port()
         );
         let write = |name: &str, text| fs::write(folder.join(name), text).expect("a new folder");
-        write("strict.toml", format!("only-inputs = true\n{config}"));
-        write("open.toml", config);
+        write("open.toml", format!("only-inputs = false\n{config}"));
+        write("strict.toml", config);
         let specification = root().join("compiler/cli/tests/nodes/tcp/numbers.evml");
         fs::copy(specification, folder.join("numbers.evml")).expect("it is there");
         Self(folder)
@@ -48,19 +48,13 @@ impl Site {
 
 #[test]
 #[ignore = "slow"]
-fn a_node_warns_once_without_the_key_and_keeps_its_folder_with_it() {
+fn a_node_that_has_accepted_internal_messages_keeps_its_folder_when_it_refuses_them() {
     let site = Site::new("internal messages");
     let mut node = site.start("open.toml", &[]);
     for sum in ["7", "1000"] {
         assert_eq!(site.send("open.toml", &["numbers reset", sum]).status, Some(0));
     }
     assert_eq!(site.sum(), "n1  total 1000\n");
-    let log = node.log();
-    assert_eq!(
-        log.matches("`only-inputs = true` in the configuration refuses").count(),
-        1,
-        "{log}"
-    );
     node.kill();
 
     for (config, options) in [("strict.toml", &[][..]), ("open.toml", &["--only-inputs"])] {
@@ -70,7 +64,11 @@ fn a_node_warns_once_without_the_key_and_keeps_its_folder_with_it() {
         assert_eq!(refused.status, Some(1));
         assert!(refused.err.contains("found `numbers reset`"), "{}", refused.err);
         assert_eq!(site.send("open.toml", &["numbers reset", "1"]).status, Some(2));
-        wait_for_log(&node, "found `numbers reset`; the configuration has `only-inputs = true`", 1);
+        wait_for_log(
+            &node,
+            "found `numbers reset`; `only-inputs = false` in the configuration would allow that",
+            1,
+        );
         assert_eq!(metric(&node, r#"evc_rejected_total{node="n1",cause="only-inputs"}"#), 1);
         let sum = site.sum();
         assert!(!sum.is_empty() && sum.lines().all(|line| line == "n1  total 1000"), "{sum}");
@@ -98,14 +96,14 @@ fn queued(line: usize) -> String {
 
 fn refusal(line: usize, reason: &str) -> String {
     format!(
-        r#"< {{"type":"error","line":{line},"retry":false,"reason":"the message is not sent to `n1`: {reason}; the configuration has `only-inputs = true`"}}"#
+        r#"< {{"type":"error","line":{line},"retry":false,"reason":"the message is not sent to `n1`: {reason}; `only-inputs = false` in the configuration would allow that"}}"#
     )
 }
 
 #[test]
 fn a_gateway_refuses_a_negative_nat_at_any_depth_and_all_but_inputs() {
     let site = Site::new("negative numbers");
-    let node = site.start("strict.toml", &["--gateway", "127.0.0.1:0"]);
+    let node = site.start("strict.toml", &["--gateway", "127.0.0.1:0", "--open"]);
     let mut peer = Peer::of(&node);
     let mut line = 0;
     let mut ask = |request: String, reply: &dyn Fn(usize) -> String| {
@@ -126,12 +124,11 @@ fn a_gateway_refuses_a_negative_nat_at_any_depth_and_all_but_inputs() {
 }
 
 #[test]
-fn a_negative_nat_is_accepted_with_a_warning_without_the_key() {
+fn a_negative_nat_is_accepted_if_the_configuration_allows_all_messages() {
     let site = Site::new("accepted numbers");
-    let node = site.start("open.toml", &["--gateway", "127.0.0.1:0"]);
+    let node = site.start("open.toml", &["--gateway", "127.0.0.1:0", "--open"]);
     let total = r#"< {"type":"message","from":"n1","header":"total","value":-5}"#;
     let subscribe = "> {\"type\":\"subscribe\"}\n\
                      < {\"type\":\"subscribed\",\"line\":1,\"location\":\"user\"}";
     Peer::of(&node).converse(&[subscribe, &request("add", "-5"), &queued(2), total].join("\n"));
-    wait_for_log(&node, "verdicts exclude it: expected a `Nat` in `add`, found -5", 1);
 }

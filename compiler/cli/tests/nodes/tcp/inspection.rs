@@ -43,7 +43,7 @@ fn a_running_node_and_the_folder_of_a_killed_one_show_the_state() {
         command.args(["tally.evml", "--config", "tally.toml"]).args(more).current_dir(&home);
         command
     };
-    let mut node = command(&["run"], &["--data", "data", "--inspect", &address]);
+    let mut node = command(&["run"], &["--data", "data", "--inspect", &address, "--open"]);
     let mut node = Node::start(&mut node, &home, "a");
     let local = |path| page(&address, &address, path);
     wait_for("the sum", || local("/state/a/Tally.sum").ends_with(" 5\n").then_some(()));
@@ -69,7 +69,7 @@ fn a_running_node_and_the_folder_of_a_killed_one_show_the_state() {
         a: Tally.all = [3; 2]
         ["--state", "Taly"]: Some(1)
         error: the state has no part `Taly`: did you mean `Tally`?
-        error: `--inspect 0.0.0.0:1`: 0.0.0.0 is not a loopback address, and inspection has no authentication; use 127.0.0.1:1 or [::1]:1
+        error: `--inspect 0.0.0.0:1`: 0.0.0.0 is not a loopback address, and this connection has no TLS; use 127.0.0.1:1 or [::1]:1
     "#]].assert_eq(&shown);
 }
 
@@ -84,10 +84,12 @@ fn the_service_of_the_manual_shows_its_notes() {
     fs::write(home.join("board.evml"), given("tests/service/board.evml")).expect("it is new");
     fs::write(home.join("board.toml"), config + note).expect("it is new");
     let address = format!("127.0.0.1:{}", free_port());
-    let mut nodes = evc(&["run", "board.evml", "--config", "board.toml", "--inspect", &address]);
+    let mut nodes =
+        evc(&["run", "board.evml", "--config", "board.toml", "--inspect", &address, "--open"]);
     let _nodes = Node::start(nodes.current_dir(&home), &home, "board");
     let manual = given("stdlib/doc/service.md");
-    let path = manual.lines().find_map(|line| line.strip_prefix("curl localhost:9000"));
+    let path =
+        manual.lines().find_map(|line| line.strip_prefix("curl --unix-socket s.sock localhost"));
     let path = path.expect("the page reads the state");
     let has_note = || page(&address, &address, path).ends_with("200 OK [\"hello\"]\n");
     wait_for("the note", || has_note().then_some(()));

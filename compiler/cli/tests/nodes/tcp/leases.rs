@@ -82,7 +82,7 @@ fn a_paused_cache_of_the_example_refuses_a_read_after_a_write() {
         let mut command = evc(&["run", "caches.evml", "--config", "caches.toml", "--node", name]);
         Node::start(command.args(more).current_dir(&home), &home, name)
     };
-    let _keeper = start("keeper", &["--gateway", &gateway]);
+    let _keeper = start("keeper", &["--gateway", &gateway, "--open"]);
     let cache = start("c", &[]);
     let mut client = wait_for("the gateway", || TcpStream::connect(&gateway).ok());
     let mut lines = BufReader::new(client.try_clone().expect("it is open")).lines();

@@ -242,7 +242,7 @@ impl Aneris {
 
     fn start(&self, name: &str, nodes: &[&str], more: &[&str]) -> Node {
         let chosen: Vec<_> = nodes.iter().flat_map(|node| ["--node", node]).collect();
-        let command = ["run", ANERIS, "--config", &self.config];
+        let command = ["run", ANERIS, "--config", &self.config, "--without-peers"];
         let node =
             Node::start(&mut evc(&[&command, &chosen[..], more].concat()), &self.folder, name);
         wait_for("the servers' start", || {

@@ -3,7 +3,7 @@
 use std::fs;
 
 use crate::cluster::{Node, free_port, wait_for};
-use crate::command::{end_of, evc, folder};
+use crate::command::{end_of, evc, folder, run_in};
 
 const ECHO: &str = "specification echo
 parameter user : Loc
@@ -51,5 +51,29 @@ fn a_name_splits_no_line_and_controls_no_terminal() {
         assert!(text.contains(PRINTED), "{text}");
         assert!(!text.lines().any(|line| line.starts_with("ERROR ")), "{text}");
         assert!(!text.contains(['\u{1b}', '\u{9b}', '\u{2028}']), "{text}");
+    }
+}
+
+#[test]
+fn a_name_stays_text_in_reports_pictures_and_tests() {
+    let home = folder("hostile names in reports");
+    let specification = "specification twice\ninternal step : Int\n\
+        class Steps = State (\\slf. 0, \\slf. \\n. \\sum. n, step'base) ;;\n\
+        invariant small on sum in Steps == sum < 1 ;;\n\
+        main Output (\\slf. {step'send slf 1}) || ((\\slf. \\n. \\sum. {step'send slf n | sum < 1}) o (step'base, Steps))\n";
+    fs::write(home.join("s.evml"), specification).expect("a new folder");
+    let config = "[locations]\n\"a\\u001b[1m\\r\\nb\" = '127.0.0.1:1'\n";
+    fs::write(home.join("s.toml"), config).expect("a new folder");
+    let read = |name: &str| fs::read_to_string(home.join(name)).expect("it is written");
+    let texts = [
+        run_in(&home, &["sim", "s.evml"]).out,
+        run_in(&home, &["verify", "s.evml", "--emit-test", "t.rs"]).out,
+        read("t.rs"),
+        run_in(&home, &["machine", "s.evml", "--config", "s.toml", "--out", "m.svg"]).out,
+        read("m.svg"),
+    ];
+    assert!(texts[0].contains(" at a"), "{}", texts[0]);
+    for text in texts {
+        assert!(!text.contains(['\u{1b}', '\r']), "{text:?}");
     }
 }

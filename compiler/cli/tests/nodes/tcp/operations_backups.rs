@@ -167,7 +167,7 @@ fn each_alert_is_a_metric() {
         "'{}' certs --config tickets.toml >>tickets.toml",
         env!("CARGO_BIN_EXE_evc")
     ));
-    let _a = site.start_with("a", &["--gateway", &format!("127.0.0.1:{}", free_port())]);
+    let _a = site.start_with("a", &["--open", "--gateway", &format!("127.0.0.1:{}", free_port())]);
     let metrics = site.page("/metrics", "evc_unready");
     let manual = fs::read_to_string(root().join("stdlib/doc/reference/operations.md"));
     let manual = manual.expect("the page is there");

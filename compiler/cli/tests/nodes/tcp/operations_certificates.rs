@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use super::conditions::await_ready;
 use super::pages::{metric, page, wait_for_log};
 use crate::cluster::{NODES, Node, Ring, wait_for};
 use crate::command::{Ended, SPEC, root, run};
@@ -90,12 +91,12 @@ impl Site {
 fn certificates_warn_and_are_renewed_under_the_same_authority() {
     let ring = Ring::new("renewal");
     assert_eq!(certs(&ring, &["--days", "10"]).status, Some(0));
-    let key = beside(&ring, "certs/authority.key");
+    let key = beside(&ring, "certs-private/authority.key");
     let old_key = fs::read(&key).expect("it is there");
     let mut site = Site::start(ring);
     wait_for_log(site.n1(), "n1.pem` expires at", 1);
     wait_for_log(site.n1(), "authority.pem` expires at", 1);
-    assert!(page(site.n1(), "/ready").contains("200 OK"));
+    await_ready(site.n1());
     let [own, authority] = site.expiries();
 
     let renewed = certs(&site.ring, &["--days", "100"]);
@@ -196,9 +197,9 @@ fn nothing_is_renewed_without_the_authority_that_made_it() {
         assert!(refused.status == Some(2) && refused.err.contains(reason), "{}", refused.err);
         assert!(fs::read(used.join("n1.pem")).expect("it is there") == before);
     };
-    copy(&other, &used, |name| name == "authority.key");
+    copy(&beside(&ring, "other-private"), &beside(&ring, "certs-private"), |_| true);
     is_refused("did not make the authority's certificate with the key");
-    for file in ["authority.pem", "authority.key"] {
+    for file in ["authority.pem", "../certs-private/authority.key"] {
         fs::remove_file(used.join(file)).expect("it is there");
         is_refused("cannot sign new ones");
     }

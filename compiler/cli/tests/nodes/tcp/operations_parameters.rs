@@ -52,6 +52,7 @@ impl Site {
 
     fn start(&self, name: &str) -> Node {
         let mut command = evc(&["run", "fee.evml", "--config", "fee.toml", "--data", "data"]);
+        command.args(["--change", "rate", "--change", "servers", "--without-peers"]);
         let node = Node::start(command.args(["--node", name]).current_dir(&self.0), &self.0, name);
         wait_for("the start", || {
             let log = node.log();

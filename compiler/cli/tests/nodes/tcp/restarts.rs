@@ -24,7 +24,7 @@ fn a_killed_node_goes_on_with_its_state() {
     let data = data.to_str().expect("a path is text");
     let start = || {
         let command = ["run", spec, "--config", config, "--node", "n1", "--data", data];
-        let node = Node::start(&mut evc(&command), &folder, "n1");
+        let node = Node::start(evc(&command).arg("--without-peers"), &folder, "n1");
         wait_for("the node's start", || {
             let log = node.log();
             (log.contains("keeps its state") || log.contains("goes on")).then_some(())
@@ -77,7 +77,8 @@ fn trace_after_stops(name: &str, options: &str) -> (PathBuf, Ended) {
         command
     };
     // The first run ends at the total of the configuration's message, and the others at one `add`.
-    let start = format!("run sum.evml --node n1 --data data --until total {options}");
+    let start =
+        format!("run sum.evml --node n1 --data data --without-peers --until total {options}");
     assert_eq!(end_of(&mut command(&start), b"").status, Some(0));
     for _ in 0..2 {
         let mut node = command(&start)

@@ -7,21 +7,33 @@ use std::path::{Path, PathBuf};
 use expect_test::{expect, expect_file};
 
 use crate::cluster::{Node, free_port, wait_for};
-use crate::command::{Ended, SPEC, end_of, evc, folder, root, run, run_in};
+use crate::command::{self, Ended, SPEC, end_of, evc, folder, root, run, run_in};
 
 /// The configuration of the ring of three, relative to the repository's root.
 const RING: &str = "examples/leader-ring/three.toml";
 
+/// Copies the configuration of the ring into `home`, with the line that lets pods do without TLS.
+fn ring_without_tls(home: &Path) -> String {
+    let text = fs::read_to_string(root().join(RING)).expect("the example is there");
+    command::file(home, "ring.toml", &format!("tls = false\n{text}"))
+}
+
 /// Writes the files for a service manager, and returns the name and the text of each.
 fn files(out: &Path, more: &[&str]) -> Vec<(String, String)> {
+    let config = ring_without_tls(out);
     let out = out.to_str().expect("a path is text");
-    let made = run(&[&["service", SPEC, "--config", RING, "--out", out], more].concat());
+    let made = run(&[&["service", SPEC, "--config", &config, "--out", out], more].concat());
     assert_eq!(made.status, Some(0), "{}", made.err);
     let file = |path: &str| {
         let text = fs::read_to_string(path).expect("the command has written it");
         (path.rsplit('/').next().expect("a path has a last part").to_owned(), text)
     };
     made.out.lines().map(file).collect()
+}
+
+/// Splits an option into its name and its value, which is empty for a flag.
+fn split_option(option: &str) -> (&str, &str) {
+    option.split_once([' ', '=']).unwrap_or((option, ""))
 }
 
 /// Runs a node with the options of a service, in which the paths and addresses of the service are
@@ -34,6 +46,7 @@ fn start(options: &[(&str, &str)], home: &Path, config: PathBuf) -> Node {
     for (name, value) in options {
         arguments.push((*name).to_owned());
         arguments.push(match *name {
+            "--no-outputs" => continue,
             "--config" => config.clone(),
             "--data" => data.clone(),
             "--metrics" => metrics.clone(),
@@ -65,7 +78,7 @@ fn a_unit_of_systemd_runs_its_node() {
     let (_, command) = unit.split_once("ExecStart=").expect("a unit has a command");
     let (command, _) = command.split_once("\n#").expect("a comment follows");
     let lines = command.lines().skip(1).map(|line| line.trim().trim_end_matches(" \\"));
-    let options = lines.map(|line| line.split_once(' ').expect("each option has a value"));
+    let options = lines.map(|line| split_option(line.trim_matches('"')));
     let options: Vec<_> = options.map(|(name, value)| (name, value.trim_matches('"'))).collect();
     assert_eq!(options[1], ("--node", "n2"));
     let ring = fs::read_to_string(root().join(RING)).expect("the example is there");
@@ -120,32 +133,12 @@ fn a_pod_runs_the_node_with_its_number() {
     fs::write(&config, settings.join("\n")).expect("a new folder");
     let (_, arguments) = rest.split_once("args:\n").expect("a pod has arguments");
     let arguments = arguments.lines().map_while(|line| line.trim().strip_prefix("- "));
-    let options = arguments.map(|line| line.split_once('=').expect("each option has a value"));
+    let options = arguments.map(split_option);
     let number = |value| if value == "$(NUMBER)" { "1" } else { value };
     let options: Vec<_> = options.map(|(name, value)| (name, number(value))).collect();
     assert_eq!(options[1], ("--node-number", "1"));
     let node = start(&options, &home, config);
     assert!(node.log().contains("n2: listening at 127.0.0.1"), "{}", node.log());
-}
-
-#[test]
-fn services_set_only_inputs_unless_the_configuration_has_the_key() {
-    let home = folder("only inputs");
-    let ring = fs::read_to_string(root().join(RING)).expect("the example is there");
-    let ring = ring.replace("only-inputs = true\n", "");
-    let written = |key: &str, options: &[&str], file: &str| {
-        fs::write(home.join("ring.toml"), format!("{key}\n{ring}")).expect("a new folder");
-        let mut command = evc(&["service", "--config", "ring.toml", "--force"]);
-        command.arg(root().join(SPEC)).args(options).current_dir(&home);
-        assert!(command.output().expect("the command runs").status.success());
-        fs::read_to_string(home.join(file)).expect("it is written")
-    };
-    for (key, is_set) in [("", true), ("only-inputs = false", false)] {
-        let unit = written(key, &[], "leader-ring-n1.service");
-        assert_eq!(unit.contains("\n    --only-inputs \\\n    --metrics"), is_set, "{unit}");
-        let pods = written(key, &["--for", "kubernetes", "--image", "i"], "leader-ring.yaml");
-        assert!(pods.contains(&format!("    only-inputs = {is_set}\n")), "{pods}");
-    }
 }
 
 #[test]
@@ -156,7 +149,7 @@ fn existing_files_are_kept_unless_told_otherwise() {
         |more: &[&str]| run(&[&["service", SPEC, "--config", RING, "--out", out], more].concat());
     assert_eq!(service(&[]).status, Some(0));
     let again = service(&[]);
-    assert!(again.status == Some(2) && again.err.contains("File exists"), "{}", again.err);
+    assert!(again.status == Some(2) && again.err.contains("add `--force`"), "{}", again.err);
     assert_eq!(service(&["--force"]).status, Some(0));
 }
 
@@ -205,7 +198,7 @@ fn services_run_the_program_of_evc_build_as_a_user_with_a_valid_name() {
         text.replace("specification leader_ring", &format!("specification {name}")),
     )
     .expect("a new folder");
-    fs::copy(root().join(RING), home.join("ring.toml")).expect("a new folder");
+    ring_without_tls(&home);
     let inside = |arguments: &[&str]| run_in(&home, arguments).out;
     assert_eq!(inside(&["build", &spec, "--no-compile"]), format!("target/evc/{name}\n"));
     let first = |more: &[&str]| {
@@ -415,7 +408,7 @@ fn greeter(home: &Path, greeting: &str, more: &[&str]) -> Ended {
                          output told : String\n\
                          main (\\slf. \\to. {told'send to greeting}) o ask'base\n";
     let config = format!(
-        "[locations]\nn = '127.0.0.1:7001'\n[parameters]\ngreeting = \"\\\"{greeting}\\\"\"\n"
+        "tls = false\n[locations]\nn = '127.0.0.1:7001'\n[parameters]\ngreeting = \"\\\"{greeting}\\\"\"\n"
     );
     fs::write(home.join("no.evml"), specification).expect("a new folder");
     fs::write(home.join("no.toml"), config).expect("a new folder");

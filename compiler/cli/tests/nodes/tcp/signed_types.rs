@@ -107,6 +107,7 @@ guarantee unsigned unseen\n";
         let schema = Spec::load(&self.folder.join("twins.evml")).program(&config).schema();
         let mut client = Client::open(&config, user, schema.clone()).await.unwrap();
         let mut command = evc(&["run", "twins.evml", "--config", "twins.toml", "--node", "b"]);
+        command.arg("--without-peers");
         let node = Node::start(command.current_dir(&self.folder), &self.folder, "b");
         let (_, _, receipt) = client.receive(Duration::from_secs(120)).await.expect("a receipt");
 

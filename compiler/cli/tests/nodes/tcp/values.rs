@@ -121,8 +121,9 @@ fn a_value_with_another_key_is_refused_and_others_are_replayed() {
     let liars = config(&folder, &addresses.replace(own, &elsewhere));
     let liars = liars.to_str().expect("a path is text").to_owned();
     let liar = Relay { folder, spec: relay.spec.clone(), config: liars };
-    let nodes = [relay.start("n2", &["--trace", second]), relay.start("n3", &["--trace", third])];
-    let lying = liar.start("n1", &[]);
+    let start = |node, trace| relay.start(node, &["--trace", trace, "--without-peers"]);
+    let nodes = [start("n2", second), start("n3", third)];
+    let lying = liar.start("n1", &["--without-peers"]);
     let sent = ["send", &liar.spec, "--config", &liar.config, "--to", "n1", "propose", "666"];
     assert_eq!(run(&sent).status, Some(0), "{}", lying.log());
     let refused = "a value has an invalid signature: `n1` did not sign it";

@@ -137,7 +137,7 @@ fn an_interpreted_program_repeats_the_events_of_the_version_after_from() {
     write("sum.evml", &read("sum.evml"));
     let start = |program: &Path| {
         let mut command = Command::new(program);
-        command.args(["--config", "sum.toml", "--node", "n1", "--data", "data"]);
+        command.args(["--config", "sum.toml", "--node", "n1", "--data", "data", "--without-peers"]);
         Node::start(command.current_dir(&home), &home, "n1")
     };
     let total = |node: &Node, total: u32| {

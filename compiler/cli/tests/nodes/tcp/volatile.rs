@@ -22,7 +22,9 @@ impl Site {
              [groups]\nexternal = ['user']\n\
              [parameters]\nserver = 'a'\nwatcher = 'b'\nuser = 'user'\n"
         );
-        let real = format!("{common}requests_max = 1000000000\nperiod = 50\n");
+        // Only a node with lossy links sends messages before all its events are on disk.
+        let real =
+            format!("{common}requests_max = 1000000000\nperiod = 50\n[environment]\ndrop = 1\n");
         let searched = format!(
             "{common}requests_max = 3\nperiod = 2\n\
              [environment]\ncrashes = 2\nrecovery = 'kept'\n"
@@ -70,11 +72,14 @@ impl Site {
 fn killed_nodes_make_only_runs_that_a_search_allows() {
     let site = Site::new("volatile-killed", LIVES);
     assert_eq!(site.verify(), Some(0));
-    let watcher = site.start("b");
-    for life in 0..12 {
-        site.live(&watcher, life);
+    for drop in [1, 0] {
+        site.shell(&format!("rm -rf data; sed -i.old 's/^drop = .*/drop = {drop}/' real.toml"));
+        let watcher = site.start("b");
+        for life in 0..12 {
+            site.live(&watcher, life);
+        }
+        assert!(!watcher.out().contains("true"), "{}", watcher.out());
     }
-    assert!(!watcher.out().contains("true"), "{}", watcher.out());
 }
 
 #[test]
@@ -119,6 +124,7 @@ main Armed @ {server}
 #[test]
 fn a_deadline_that_a_restart_enables_is_due_at_once() {
     let site = Site::new("volatile-deadline", DEADLINE);
+    let _watcher = site.start("b");
     let mut server = site.start("a");
     wait_for("the boot event", || {
         let log = ["log", "data", "lives.evml", "--config", "real.toml"];

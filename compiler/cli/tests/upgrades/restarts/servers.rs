@@ -67,6 +67,7 @@ impl Servers {
     pub fn start(&self, node: &str, arguments: &[&str], stride: u64) -> Node {
         let config = file(&self.folder, &format!("{node}.toml"), &self.config("{a; b}", stride));
         let mut command = evc(&["run", "--config", &config, "--data", "data", "--node", node]);
+        command.args(["--without-peers", "--change", "stride"]);
         Node::start(command.args(arguments).current_dir(&self.folder), &self.folder, node)
     }
 

@@ -3,6 +3,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net"
+	"strings"
 )
 
 // Input is a message to a node.
@@ -51,12 +52,22 @@ type Client struct {
 }
 
 // Connect connects to the gateway at a port of this machine.
-func Connect(port int) (*Client, error) {
-	connection, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+func Connect(port int) (*Client, error) { return dial("tcp", fmt.Sprintf("127.0.0.1:%d", port)) }
+
+// ConnectUnix connects to the gateway at the path of a Unix socket.
+func ConnectUnix(path string) (*Client, error) { return dial("unix", path) }
+
+func dial(network, address string) (*Client, error) {
+	connection, err := net.Dial(network, address)
 	if err != nil {
 		return nil, err
 	}
 	return &Client{connection: connection, replies: json.NewDecoder(bufio.NewReader(connection))}, nil
+}
+
+// Hello shows the secret of a gateway that has one. It has to be the first call.
+func (c *Client) Hello(secret string) error {
+	return c.request(map[string]any{"type": "hello", "secret": strings.TrimSpace(secret)})
 }
 
 // Subscribe asks for the messages to the gateway's location. This ends an earlier subscription.

@@ -34,11 +34,23 @@ class Client:
         self._unread: deque[Any] = deque()
 
     @staticmethod
-    def connect(port: int) -> Client:
-        """Connects to the gateway at a port of this machine."""
-        connection = socket.create_connection(("127.0.0.1", port))
-        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        return Client(connection)
+    def connect(address: int | str, secret: str | None = None) -> Client:
+        """Connects to the gateway at a port of this machine, or at the path of a Unix socket."""
+        if isinstance(address, int):
+            connection = socket.create_connection(("127.0.0.1", address))
+            connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        else:
+            connection = socket.socket(socket.AF_UNIX)
+        client = Client(connection)
+        try:
+            if isinstance(address, str):
+                connection.connect(address)
+            if secret is not None:
+                client._request({"type": "hello", "secret": secret.strip()})
+        except (OSError, GatewayError):
+            client.close()
+            raise
+        return client
 
     def subscribe(self) -> None:
         """Asks for the messages to the gateway's location. This ends an earlier subscription."""

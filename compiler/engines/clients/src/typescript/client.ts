@@ -29,7 +29,7 @@ export function valueOf<T>(option: { inl: T } | { inr: null }): T | undefined {
 }
 
 type _Reply =
-  | { type: "subscribed" | "queued" }
+  | { type: "welcome" | "subscribed" | "queued" }
   | { type: "error"; retry: boolean; reason: string }
   | { type: "message" }
   | { type: "lost"; count: number }
@@ -66,11 +66,16 @@ export class Client {
     socket.on("close", () => this.#fail("the connection to the gateway is closed"));
   }
 
-  /** Connects to the gateway at a port of this machine. */
-  static async connect(port: number): Promise<Client> {
-    const socket = connect({ port, host: "127.0.0.1", noDelay: true });
+  /** Connects to the gateway at a port of this machine, or at the path of a Unix socket. */
+  static async connect(address: number | string, secret?: string): Promise<Client> {
+    const socket =
+      typeof address === "number"
+        ? connect({ port: address, host: "127.0.0.1", noDelay: true })
+        : connect({ path: address });
     await once(socket, "connect");
-    return new Client(socket);
+    const client = new Client(socket);
+    if (secret !== undefined) await client.#request({ type: "hello", secret: secret.trim() });
+    return client;
   }
 
   /** Asks for the messages to the gateway's location. This ends an earlier subscription. */
@@ -106,6 +111,7 @@ export class Client {
   #hear(line: string): void {
     const reply: _Reply = JSON.parse(line);
     switch (reply.type) {
+      case "welcome":
       case "subscribed":
       case "queued":
         return this.#requests.shift()?.(null);

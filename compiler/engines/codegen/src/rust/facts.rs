@@ -9,8 +9,8 @@ use evc_ir::moves::Moves;
 use evc_ir::ranges::Ranges;
 use evc_ir::recursion::{Recursion, TailCalls};
 use evc_ir::{
-    Action, Expr, ExprKind, Function, FunctionId, Header, InPlace, LocalId, Machine, Message,
-    ParamId, Primitive, ProcedureId, StmtKind, System, Ty, TypeKind, Unary, visit,
+    Action, Expr, ExprKind, Function, FunctionId, InPlace, LocalId, Machine, ParamId, Primitive,
+    ProcedureId, StmtKind, System, Ty, TypeKind, Unary, visit,
 };
 use smol_str::SmolStr;
 
@@ -486,22 +486,14 @@ fn reachable_functions(system: &System, roots: BTreeSet<usize>) -> BTreeSet<usiz
     found
 }
 
-/// Returns the functions that are called from headers, placements, initial values, guards and keys.
+/// Returns the functions that are called from headers, constraints, placements, initial values,
+/// guards and keys.
 fn called_outside_bodies(system: &System) -> impl Iterator<Item = FunctionId> {
-    let headers = system.messages.iter().filter_map(computed_header);
     let machines = system.machines.iter().flat_map(|machine| {
         constructor_exprs(machine).chain(machine.actions.iter().flat_map(guard_and_key_exprs))
     });
-    headers.chain(machines).flat_map(called_functions).map(|index| FunctionId(index as u32))
-}
-
-/// Returns the expression that computes the header of `message`, or `None` if the header is a
-/// literal.
-fn computed_header(message: &Message) -> Option<&Expr> {
-    match &message.header {
-        Header::Computed(header) => Some(header),
-        Header::Literal(_) => None,
-    }
+    let calls = system.parameter_exprs().chain(machines).flat_map(called_functions);
+    calls.map(|index| FunctionId(index as u32))
 }
 
 /// Returns the expressions that are evaluated to construct `machine`: its placement and its initial
@@ -528,11 +520,11 @@ pub fn reachable_procedures(system: &System) -> BTreeSet<ProcedureId> {
     found
 }
 
-/// Calls `f` on every expression of the machines, procedures and headers of a system, outermost
-/// first.
+/// Calls `f` on every expression of the machines, procedures, headers and constraints of a system,
+/// outermost first.
 pub fn each_expr<'a>(system: &'a System, f: &mut dyn FnMut(&'a Expr)) {
-    for header in system.messages.iter().filter_map(computed_header) {
-        visit::each_subexpr(header, f);
+    for expr in system.parameter_exprs() {
+        visit::each_subexpr(expr, f);
     }
     for id in reachable_procedures(system) {
         visit::each_expr(&system[id].body, f);

@@ -302,6 +302,7 @@ impl fmt::Display for FalsePart {
 impl fmt::Display for Place {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { event, loc, send, .. } = self;
+        let loc = loc.name().replace(char::is_control, "\u{fffd}");
         match send {
             None => write!(f, "event {event} at {loc}"),
             Some(_) => write!(f, "the message that event {event} sends to {loc}"),

@@ -36,8 +36,8 @@ impl Checker {
             file,
             hir: hir.clone(),
             boot: true,
-            restart: true,
-            only_inputs: None,
+            restart: None,
+            only_inputs: true,
             drop: Vec::new(),
             retired: Vec::new(),
             guests: Vec::new(),
@@ -49,6 +49,7 @@ impl Checker {
             clients: Vec::new(),
             environment: Failures::default(),
             tls: None,
+            waives_tls: false,
             keys: None,
             verify: Verify::default(),
             only: Vec::new(),
@@ -78,6 +79,7 @@ impl Checker {
         self.configuration.guests.clone_from(&document.guests);
         self.configuration.retired = document.retired.iter().map(|it| it.text.clone()).collect();
         self.configuration.tls.clone_from(&document.tls);
+        self.configuration.waives_tls = document.waives_tls;
         self.configuration.keys.clone_from(&document.keys);
         self.configuration.verify.clone_from(&document.verify);
         self.configuration.environment.clone_from(&document.environment);

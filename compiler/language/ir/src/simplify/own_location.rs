@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::open::take_expr;
 use crate::expr::{Binary, Expr, ExprKind};
-use crate::system::{Function, FunctionId, Header, LocalId, System};
+use crate::system::{Function, FunctionId, LocalId, System};
 use crate::ty::Ty;
 use crate::{locals, visit};
 
@@ -116,9 +116,7 @@ fn each_call(
             visit::each_in_action_mut(action, &mut see);
         }
     }
-    for message in &mut system.messages {
-        if let Header::Computed(header) = &mut message.header {
-            visit::each_subexpr_mut(header, &mut see);
-        }
+    for expr in system.parameter_exprs_mut() {
+        visit::each_subexpr_mut(expr, &mut see);
     }
 }

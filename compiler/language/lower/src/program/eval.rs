@@ -598,6 +598,24 @@ impl<'a> Lowering<'a> {
         Some((hir::DefId(place as u32), args))
     }
 
+    /// Returns the environment for the body of the definition `id`, which `env` uses with the type
+    /// arguments `args`.
+    pub(crate) fn env_of_definition(
+        &mut self,
+        id: hir::DefId,
+        args: &[TyId],
+        env: &Env<'a>,
+    ) -> Env<'a> {
+        let generics = &self.hir[id].scheme.generics;
+        let mut inside = self.instantiate_env(&Env::default(), generics, args, env);
+        let is_library = (id.0 as usize) < self.hir.library;
+        inside.owner = if is_library { env.owner } else { Some(id) };
+        if is_library {
+            inside.caller = env.caller.clone().or_else(|| Some(env.clone().into()));
+        }
+        inside
+    }
+
     /// Evaluates a reference to the top-level definition `id`, with the type arguments `args`. The
     /// definition is inlined or becomes an IR function.
     fn eval_global(
@@ -608,12 +626,8 @@ impl<'a> Lowering<'a> {
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
         let def = &self.hir[id];
-        let mut inside = self.instantiate_env(&Env::default(), &def.scheme.generics, args, env);
+        let inside = self.env_of_definition(id, args, env);
         let is_library = (id.0 as usize) < self.hir.library;
-        inside.owner = if is_library { env.owner } else { Some(id) };
-        if is_library {
-            inside.caller = env.caller.clone().or_else(|| Some(env.clone().into()));
-        }
         let named =
             Named { name: &def.name, doc: def.doc.as_ref(), id: hir::FunctionName::Global(id) };
         if def.kind == DefKind::LetRec {

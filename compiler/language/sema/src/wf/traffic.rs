@@ -49,11 +49,17 @@ pub(super) fn collect_warnings(hir: &Hir, mentions: &Mentions) -> Vec<Diagnostic
                 Direction::Input => (!received).then(|| problems::never_received(message)),
                 Direction::Output => (!sent).then(|| problems::never_sent(message)),
                 Direction::Internal if !sent => Some(problems::never_sent(message)),
+                Direction::Internal if is_for_the_node(message) => None,
                 Direction::Internal => (!received).then(|| internal_never_received(hir, message)),
             }
         })
         .chain(ignored)
         .collect()
+}
+
+/// Returns whether `message` tells the sender's node that its process is left behind.
+fn is_for_the_node(message: &Message) -> bool {
+    message.header.literal().is_some_and(|tokens| tokens == ["evc", "behind"])
 }
 
 /// Builds the warning for an internal `message` that no class handles. If an included file has an

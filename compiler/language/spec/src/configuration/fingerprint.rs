@@ -1,7 +1,6 @@
 //! Computes the fingerprint of a configuration: everything that a simulation or a search reads from
 //! it.
 
-use super::write::failures_as_toml;
 use super::{Client, Configuration, Forgotten, Initial};
 
 impl Configuration {
@@ -15,7 +14,6 @@ impl Configuration {
             types,
             messages,
             clients,
-            environment,
             forget,
             suite,
             // `to_toml` writes these fields.
@@ -27,7 +25,9 @@ impl Configuration {
             guests: _,
             places: _,
             parameters: _,
+            environment: _,
             tls: _,
+            waives_tls: _,
             keys: _,
             verify: _,
             only: _,
@@ -35,7 +35,7 @@ impl Configuration {
             overrides: _,
             file: _,
         } = self;
-        let mut lines = vec![self.to_toml(), failures_as_toml(environment)];
+        let mut lines = vec![self.to_toml()];
         for (id, ty) in types {
             lines.push(format!("type {} = {}", hir[*id].name, hir.types.show(*ty)));
         }

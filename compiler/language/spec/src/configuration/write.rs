@@ -24,7 +24,7 @@ pub fn toml_key(name: &str) -> String {
 
 impl Configuration {
     /// Returns the configuration as TOML for nodes. It leaves out what nodes do not need: type
-    /// parameters without a `Nat`, connections, and the environment of simulations.
+    /// parameters without a `Nat`, connections, and clients.
     pub fn to_toml(&self) -> String {
         let mut text = String::new();
         self.write_toml(&mut text).expect("a string takes all that is written to it");
@@ -33,11 +33,14 @@ impl Configuration {
 
     fn write_toml(&self, out: &mut String) -> Result<(), Error> {
         writeln!(out, "boot = {}", self.boot)?;
-        if !self.restart {
-            writeln!(out, "restart = false")?;
+        if let Some(restart) = self.restart {
+            writeln!(out, "restart = {restart}")?;
         }
-        if let Some(only_inputs) = self.only_inputs {
-            writeln!(out, "only-inputs = {only_inputs}")?;
+        if !self.only_inputs {
+            writeln!(out, "only-inputs = false")?;
+        }
+        if self.waives_tls {
+            writeln!(out, "tls = false")?;
         }
         if !self.drop.is_empty() {
             let names: Vec<_> = self.drop.iter().map(|name| toml_string(name)).collect();
@@ -98,6 +101,9 @@ impl Configuration {
                 )?;
             }
         }
+        if self.environment != Failures::default() {
+            write!(out, "\n[environment]\n{}", failures_as_toml(&self.environment))?;
+        }
         self.write_verify(out)?;
         if let Some(mut tls) = self.tls.clone() {
             writeln!(out, "\n[tls]")?;
@@ -156,7 +162,7 @@ impl Configuration {
 }
 
 /// Formats the settings of `failures` that are set as TOML, one `key = value` per line.
-pub(super) fn failures_as_toml(failures: &Failures) -> String {
+fn failures_as_toml(failures: &Failures) -> String {
     let Failures { links, drop, dup, stops, crashes, recovery, cuts, drift } = failures;
     let order = |order| if order == Order::Fifo { "fifo" } else { "unordered" };
     let values = [

@@ -1,22 +1,27 @@
-//! Parses the command-line options `--gateway` and `--inspect`.
+//! Parses the command-line options `--gateway` and `--inspect`, and those that say who may use
+//! them.
 
 use std::collections::BTreeMap;
-use std::net::{Ipv4Addr, SocketAddr};
+use std::path::Path;
 
 use evc_base::{quoted_list, unknown_name_hint};
 use evc_runtime::Loc;
 
 use crate::config::Config;
+use crate::socket::local::{LocalAddress, Secret};
 
 /// The gateways of a run, for [`ClusterBuilder::gateways`](crate::ClusterBuilder::gateways).
 #[derive(Clone, Debug)]
 pub struct Gateways {
-    /// The loopback address for each external location that has a gateway.
-    pub(crate) addresses: BTreeMap<Loc, SocketAddr>,
+    /// The address for each external location that has a gateway.
+    pub(crate) addresses: BTreeMap<Loc, LocalAddress>,
     /// The types that the configuration assigns to type parameters, in evml syntax.
     pub(crate) type_parameters: BTreeMap<String, String>,
-    /// The loopback address at which the states of the nodes are served, if any.
-    pub(crate) inspection: Option<SocketAddr>,
+    /// The address at which the states of the nodes are served, if any.
+    pub(crate) inspection: Option<LocalAddress>,
+    secret: Option<Secret>,
+    /// Whether every user of the machine may use the TCP ports.
+    is_open: bool,
 }
 
 /// Why a value of the option `--gateway` or `--inspect` cannot be used.
@@ -27,6 +32,18 @@ pub struct GatewayError {
     problem: String,
 }
 
+impl GatewayError {
+    pub(super) fn new(option: String, problem: impl ToString) -> Self {
+        Self { option, problem: problem.to_string() }
+    }
+}
+
+/// Reads the secret in the file that `--secret-file` names.
+pub(super) fn read_secret(path: &Path) -> Result<Secret, GatewayError> {
+    let option = || format!("--secret-file {}", path.display());
+    Secret::read(path).map_err(|problem| GatewayError::new(option(), problem))
+}
+
 impl Gateways {
     /// Reads the values of the option `--gateway`: each is `NAME=ADDR`, or `ADDR` if the
     /// configuration has one external location. `type_parameters` has the type of each type
@@ -34,7 +51,8 @@ impl Gateways {
     /// JSON.
     ///
     /// # Errors
-    /// If an address is not a loopback address, or a location is not external or named twice.
+    /// If an address is neither a Unix socket nor a loopback address, or a location is not external
+    /// or named twice.
     pub fn parse(
         options: &[String],
         config: &Config,
@@ -43,47 +61,63 @@ impl Gateways {
         let mut addresses = BTreeMap::new();
         for option in options {
             let wrong = |problem| GatewayError { option: format!("--gateway {option}"), problem };
-            let (name, address) = match option.rsplit_once('=') {
-                Some((name, address)) => (Some(name), address),
+            // A name and a path may both contain `=`.
+            let equals = match option.find("=unix:") {
+                _ if option.starts_with("unix:") => None,
+                found => found.or_else(|| option.rfind('=')),
+            };
+            let (name, address) = match equals.map(|at| option.split_at(at)) {
+                Some((name, rest)) => (Some(name), rest.trim_start_matches('=')),
                 None => (None, option.as_str()),
             };
-            let address = parse_loopback(address, "a gateway").map_err(wrong)?;
+            let address = LocalAddress::parse(address).map_err(wrong)?;
             let at = find_external_location(name, config).map_err(wrong)?;
             if addresses.insert(at, address).is_some() {
                 return Err(wrong(format!("`{at}` has a gateway already")));
             }
         }
-        Ok(Self { addresses, type_parameters, inspection: None })
+        Ok(Self { addresses, type_parameters, inspection: None, secret: None, is_open: false })
     }
 
     /// Sets the inspection address from the value of the option `--inspect`, if the option was
     /// given.
     ///
     /// # Errors
-    /// If it is not a loopback address.
+    /// If it is neither a Unix socket nor a loopback address.
     pub fn inspecting(self, option: Option<&str>) -> Result<Self, GatewayError> {
         let Some(option) = option else { return Ok(self) };
         let wrong = |problem| GatewayError { option: format!("--inspect {option}"), problem };
-        Ok(Self { inspection: Some(parse_loopback(option, "inspection").map_err(wrong)?), ..self })
+        Ok(Self { inspection: Some(LocalAddress::parse(option).map_err(wrong)?), ..self })
     }
-}
 
-/// Parses `text` as a loopback socket address; errors name `service`. Host names are not resolved,
-/// because they could resolve to any address.
-fn parse_loopback(text: &str, service: &str) -> Result<SocketAddr, String> {
-    let port = text.strip_prefix("localhost:").and_then(|port| port.parse().ok());
-    let local = port.map(|port| SocketAddr::new(Ipv4Addr::LOCALHOST.into(), port));
-    match local.or_else(|| text.parse().ok()) {
-        Some(address) if address.ip().is_loopback() => Ok(address),
-        Some(address) => Err(format!(
-            "{} is not a loopback address, and {service} has no authentication; use \
-             127.0.0.1:{port} or [::1]:{port}",
-            address.ip(),
-            port = address.port()
-        )),
-        None => Err(format!(
-            "expected a loopback address with a port, such as 127.0.0.1:7200, found `{text}`"
-        )),
+    /// Says who may use the TCP ports: programs that show the secret in `secret_file`, or every
+    /// user of the machine if they are `open`.
+    ///
+    /// # Errors
+    /// If the file has no secret or is not private, or if there is a port but neither of the two.
+    pub fn with_access(self, secret_file: Option<&Path>, open: bool) -> Result<Self, GatewayError> {
+        let secret = secret_file.map(read_secret).transpose()?;
+        let gateways = Self { secret, is_open: open, ..self };
+        gateways.check_access().map(|()| gateways)
+    }
+
+    /// Checks that no TCP port is open to all users by accident.
+    pub(crate) fn check_access(&self) -> Result<(), GatewayError> {
+        let gateways = self.addresses.values().map(|address| ("--gateway", address));
+        let mut all = gateways.chain(self.inspection.iter().map(|address| ("--inspect", address)));
+        match all.find(|(_, address)| matches!(address, LocalAddress::Loopback(_))) {
+            Some((option, address)) if self.secret.is_none() && !self.is_open => {
+                let problem = "every user of this machine can connect to that port; use a Unix \
+                               socket as in `unix:evc.sock`, or add `--secret-file FILE` or `--open`";
+                Err(GatewayError::new(format!("{option} {address}"), problem))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns the secret that a program has to show at `address`, if any.
+    pub(crate) fn secret_at(&self, address: &LocalAddress) -> Option<Secret> {
+        self.secret.clone().filter(|_| matches!(address, LocalAddress::Loopback(_)))
     }
 }
 

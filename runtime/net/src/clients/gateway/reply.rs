@@ -6,6 +6,8 @@ use evc_runtime::{Header, Loc, Value};
 /// A line that a gateway sends to a client. `line` is the 1-based number of the client's line that
 /// is being answered.
 pub(super) enum Reply<'a> {
+    /// The client's line has the right secret, or none is needed.
+    Welcome { line: u64 },
     /// The connection is now subscribed to the messages for `location`.
     Subscribed { line: u64, location: Loc },
     /// The message in the client's line has been queued for its node.
@@ -24,6 +26,7 @@ impl Reply<'_> {
     /// Formats the reply as JSON with a line feed, such as `{"type":"queued","line":3}`.
     pub fn to_json_line(&self) -> String {
         let object = match *self {
+            Self::Welcome { line } => Object::new("welcome").with_number("line", line),
             Self::Subscribed { line, location } => Object::new("subscribed")
                 .with_number("line", line)
                 .with_string("location", location.name()),
@@ -39,16 +42,21 @@ impl Reply<'_> {
             Self::Lost { count } => Object::new("lost").with_number("count", count),
             Self::Closed { reason } => Object::new("closed").with_string("reason", reason),
         };
-        object.0 + "}\n"
+        object.into_line()
     }
 }
 
 /// The text of a JSON object without its closing brace.
-struct Object(String);
+pub(super) struct Object(String);
 
 impl Object {
-    fn new(kind: &str) -> Self {
+    pub fn new(kind: &str) -> Self {
         Self(format!("{{\"type\":\"{kind}\""))
+    }
+
+    /// Closes the object, and ends its line.
+    pub fn into_line(self) -> String {
+        self.0 + "}\n"
     }
 
     /// Appends the field `name`, whose value is written by `write`.
@@ -62,11 +70,11 @@ impl Object {
         self.with_field(name, |out| write_number(number, out))
     }
 
-    fn with_string(self, name: &str, text: &str) -> Self {
+    pub fn with_string(self, name: &str, text: &str) -> Self {
         self.with_field(name, |out| write_str(text, out))
     }
 
-    fn with_value(self, name: &str, value: &Value) -> Self {
+    pub fn with_value(self, name: &str, value: &Value) -> Self {
         self.with_field(name, |out| write_value(value, out))
     }
 }

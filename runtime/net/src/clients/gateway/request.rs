@@ -7,7 +7,7 @@ use evc_base::quoted_list;
 use evc_runtime::json::Json;
 use evc_runtime::upgrade::Table;
 use evc_runtime::wire::Reader;
-use evc_runtime::{Header, Loc, Schema};
+use evc_runtime::{Header, Loc, Schema, Value};
 
 use super::lines::{LINE_BYTES_MAX, Line};
 use crate::clients::value::{
@@ -22,6 +22,8 @@ const LEVELS_MAX: usize = 2 * DEPTH_MAX as usize + 2;
 
 /// A request from a gateway client.
 pub(super) enum Request<M> {
+    /// Shows the secret of the gateway.
+    Hello { secret: String },
     /// Subscribes to the messages for the gateway's location.
     Subscribe,
     /// Sends a message to a node.
@@ -47,6 +49,11 @@ impl<S: Schema> Parser<S> {
         let object = parse_json_object(line)?;
         let kind = required_field(&object, "type")?;
         match kind.as_str() {
+            Some("hello") => {
+                check_allowed_fields(&object, &["type", "secret"])?;
+                let secret = required_field(&object, "secret")?.as_str();
+                Ok(Request::Hello { secret: secret.ok_or("secret: expected a string")?.to_owned() })
+            }
             Some("subscribe") => {
                 check_allowed_fields(&object, &["type"]).map(|()| Request::Subscribe)
             }
@@ -66,6 +73,22 @@ impl<S: Schema> Parser<S> {
         }
     }
 
+    /// Reads the header and the body of the JSON `object` for a message.
+    pub fn read_header_and_body(&self, object: &Json) -> Result<(Header, Value), String> {
+        let declared = self.find_declaration(required_field(object, "header")?)?;
+        Ok((
+            declared.header.clone(),
+            self.body_from_json(declared, required_field(object, "value")?)?,
+        ))
+    }
+
+    /// Converts `json` to the body of a message of the `declared` type.
+    fn body_from_json(&self, declared: &Message, json: &Json) -> Result<Value, String> {
+        let Message { header, ty, text } = declared;
+        let body = value::Reader::new(&self.types, Source::Client(&self.locations)).read(json, ty);
+        body.map_err(|at| format!("{} ({header} : {text})", format_mismatch("value", &at)))
+    }
+
     /// Returns the declaration of the message whose header is the JSON string `json`.
     fn find_declaration(&self, json: &Json) -> Result<&Message, String> {
         let messages = &self.types.messages;
@@ -80,10 +103,8 @@ impl<S: Schema> Parser<S> {
     /// Converts `json` to a message of the `declared` type. Rejects actions, and messages that a
     /// node could not decode.
     fn message_from_json(&self, declared: &Message, json: &Json) -> Result<S::Msg, String> {
-        let Message { header, ty, text } = declared;
-        let body = value::Reader::new(&self.types, Source::Client(&self.locations)).read(json, ty);
-        let body =
-            body.map_err(|at| format!("{} ({header} : {text})", format_mismatch("value", &at)))?;
+        let header = &declared.header;
+        let body = self.body_from_json(declared, json)?;
         let msg = self.schema.message(header, &body).map_err(|error| format!("value: {error}"))?;
         if self.schema.is_action(&msg) || header.is_restarted() {
             return Err(format!("header: expected a message, found the action `{header}`"));
@@ -99,7 +120,7 @@ impl<S: Schema> Parser<S> {
 }
 
 /// Parses `line` as a JSON object.
-fn parse_json_object(line: &Line) -> Result<Json, String> {
+pub(super) fn parse_json_object(line: &Line) -> Result<Json, String> {
     if line.is_too_long() {
         let length = line.length;
         return Err(format!("expected a line of at most {LINE_BYTES_MAX} bytes, found {length}"));

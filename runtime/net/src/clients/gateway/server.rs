@@ -1,24 +1,25 @@
 //! The server of a gateway: it accepts connections, and moves the messages of nodes to the backlog.
 
-use std::collections::BTreeMap;
-use std::io::{self, Write};
-use std::net::SocketAddr;
+use std::io;
 use std::sync::{Arc, Mutex};
 
 use evc_runtime::{Loc, Schema};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::io::AsyncWriteExt;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tracing::{debug, info, warn};
 
 use super::backlog::{BACKLOG_BYTES_MAX, Backlog};
+use super::options::Gateways;
 use super::reply::Reply;
 use super::request::Parser;
 use super::session::{Session, Shared, State};
 use crate::clients::embedded::{EmbeddedClient, Receiver};
 use crate::config::Config;
-use crate::socket::bind_tcp;
+use crate::connection::Connection;
+use crate::socket::Peer;
+use crate::socket::local::{LocalAddress, LocalSocket};
 use crate::transport::link::FLUSH_TIME_MAX;
 use crate::transport::listener::{ACCEPT_PAUSE, report_panic};
 
@@ -27,7 +28,7 @@ pub(super) const CONNECTIONS_MAX: usize = 64;
 
 /// A gateway whose address is bound.
 pub(crate) struct Server<S: Schema> {
-    socket: TcpListener,
+    socket: LocalSocket,
     schema: Arc<S>,
     receiver: Receiver<S::Msg>,
     shared: Arc<Shared<S>>,
@@ -38,13 +39,12 @@ impl<S: Schema> Server<S> {
     pub async fn bind(
         config: &Config,
         at: Loc,
-        address: SocketAddr,
+        address: &LocalAddress,
         client: EmbeddedClient<S>,
-        type_parameters: &BTreeMap<String, String>,
+        gateways: &Gateways,
     ) -> io::Result<Self> {
-        let socket = bind_tcp(&address.to_string()).await?;
-        // The system has chosen the port if the address has port 0.
-        info!("{at}: the gateway is at {}", socket.local_addr()?);
+        let socket = LocalSocket::bind(address).await?;
+        info!("{at}: the gateway is at {}", socket.address()?);
         let (sender, receiver) = client.split();
         let schema = Arc::clone(&sender.schema);
         let counters = Arc::clone(&sender.counters);
@@ -52,7 +52,8 @@ impl<S: Schema> Server<S> {
             State { sender, backlog: Backlog::default(), subscriptions: 0, has_stopped: false };
         let shared = Shared {
             at,
-            parser: Parser::new(Arc::clone(&schema), config, type_parameters),
+            parser: Parser::new(Arc::clone(&schema), config, &gateways.type_parameters),
+            secret: gateways.secret_at(address),
             state: Mutex::new(state),
             changes: watch::Sender::new(()),
             counters,
@@ -110,7 +111,7 @@ fn add_to_backlog<S: Schema>(shared: &Shared<S>, message: &Reply<'_>) {
 
 /// Accepts connections forever, and starts a session for each.
 async fn accept_connections<S: Schema>(
-    socket: TcpListener,
+    socket: LocalSocket,
     shared: &Arc<Shared<S>>,
     sessions: &mut JoinSet<()>,
 ) {
@@ -121,12 +122,9 @@ async fn accept_connections<S: Schema>(
         }
         match accepted {
             Ok((stream, peer)) if sessions.len() >= CONNECTIONS_MAX => {
-                reject_excess_connection(shared, stream, peer)
+                reject_excess_connection(shared, stream, peer).await;
             }
             Ok((stream, peer)) => {
-                if let Err(error) = stream.set_nodelay(true) {
-                    debug!("{}: lines to {peer} may be delayed: {error}", shared.at);
-                }
                 sessions.spawn(Session::new(Arc::clone(shared), stream, peer).run());
             }
             Err(error) => {
@@ -141,7 +139,11 @@ async fn accept_connections<S: Schema>(
 }
 
 /// Closes a connection that exceeds the connection limit, and tells the peer why.
-fn reject_excess_connection<S: Schema>(shared: &Shared<S>, stream: TcpStream, peer: SocketAddr) {
+async fn reject_excess_connection<S: Schema>(
+    shared: &Shared<S>,
+    mut stream: Connection,
+    peer: Peer,
+) {
     let reason = format!("the gateway has {CONNECTIONS_MAX} connections already");
     shared.count_and_warn(
         "rejected: too many connections",
@@ -149,7 +151,7 @@ fn reject_excess_connection<S: Schema>(shared: &Shared<S>, stream: TcpStream, pe
     );
     // The buffer of a new socket has room for the line, so this does not wait.
     let line = Reply::Closed { reason: &reason }.to_json_line();
-    if let Err(error) = stream.into_std().and_then(|mut stream| stream.write_all(line.as_bytes())) {
+    if let Err(error) = stream.write_all(line.as_bytes()).await {
         debug!("{}: cannot tell {peer} why its connection is closed: {error}", shared.at);
     }
 }

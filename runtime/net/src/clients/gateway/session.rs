@@ -4,13 +4,10 @@
 //! it has written the previous ones, and it stops reading while too many replies are unwritten.
 
 use std::io;
-use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use evc_runtime::{Loc, Schema};
-use tokio::io::AsyncWriteExt;
-use tokio::net::TcpStream;
-use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
+use tokio::io::{AsyncWriteExt, ReadHalf, WriteHalf, split};
 use tokio::sync::watch;
 use tokio::task::yield_now;
 use tokio::time::timeout;
@@ -22,9 +19,12 @@ use super::reply::Reply;
 use super::request::{Parser, Request};
 use crate::clients::embedded::Sender;
 use crate::clients::value::truncate_for_error;
+use crate::connection::Connection;
+use crate::handshake::HANDSHAKE_TIME_MAX;
 use crate::report::counters::Counters;
 use crate::report::observe::{Loss, Suppressed};
-use crate::socket::PEER_TIMEOUT;
+use crate::socket::local::Secret;
+use crate::socket::{PEER_TIMEOUT, Peer};
 
 /// A session stops adding messages when its output reaches this length, and stops reading requests
 /// when its pending replies do.
@@ -38,6 +38,8 @@ pub(super) struct Shared<S: Schema> {
     /// The location of the gateway.
     pub at: Loc,
     pub parser: Parser<S>,
+    /// The secret that the first line of each connection has to show, if any.
+    pub secret: Option<Secret>,
     pub state: Mutex<State<S>>,
     /// The signal that tells sessions that the state has changed.
     pub changes: watch::Sender<()>,
@@ -73,9 +75,9 @@ impl<S: Schema> Shared<S> {
 /// The state of one client's connection to a gateway.
 pub(super) struct Session<S: Schema> {
     shared: Arc<Shared<S>>,
-    peer: SocketAddr,
-    lines: Lines<OwnedReadHalf>,
-    writer: OwnedWriteHalf,
+    peer: Peer,
+    lines: Lines<ReadHalf<Connection>>,
+    writer: WriteHalf<Connection>,
     /// The number of lines read.
     line: u64,
     /// Whether a line has begun like a JSON object. Until then, the peer may be a browser.
@@ -91,8 +93,8 @@ pub(super) struct Session<S: Schema> {
 }
 
 impl<S: Schema> Session<S> {
-    pub fn new(shared: Arc<Shared<S>>, stream: TcpStream, peer: SocketAddr) -> Self {
-        let (reader, writer) = stream.into_split();
+    pub fn new(shared: Arc<Shared<S>>, stream: Connection, peer: Peer) -> Self {
+        let (reader, writer) = split(stream);
         Self {
             shared,
             peer,
@@ -130,6 +132,9 @@ impl<S: Schema> Session<S> {
     /// Answers requests and writes pending output until the input ends or the connection must be
     /// closed.
     async fn serve(&mut self) -> io::Result<()> {
+        if !self.check_secret().await? {
+            return Ok(());
+        }
         let mut changes = self.shared.changes.subscribe();
         loop {
             if let Some(reason) = self.refill_from_backlog() {
@@ -154,6 +159,29 @@ impl<S: Schema> Session<S> {
                 changed = changes.changed() => changed.expect("the session keeps the sender alive"),
             }
         }
+    }
+
+    /// Reads the first line if the gateway has a secret, and returns whether that line shows it.
+    async fn check_secret(&mut self) -> io::Result<bool> {
+        let Some(secret) = &self.shared.secret else { return Ok(true) };
+        let Some(line) = timeout(HANDSHAKE_TIME_MAX, self.lines.next()).await?? else {
+            return Ok(false);
+        };
+        self.line += 1;
+        // An error of the parser would show the messages of the specification.
+        let reason = match self.shared.parser.parse(&line) {
+            Ok(Request::Hello { secret: shown }) if secret.matches(shown.as_bytes()) => {
+                self.queue_reply(&Reply::Welcome { line: self.line });
+                return Ok(true);
+            }
+            Ok(Request::Hello { .. }) => "the secret is wrong",
+            _ => r#"expected the secret in the first line, as in {"type":"hello","secret":"…"}"#,
+        };
+        self.queue_reply(&Reply::Closed { reason });
+        let problem =
+            format_args!("the gateway closes the connection from {}: {reason}", self.peer);
+        self.shared.count_and_warn("rejected: unknown peer", problem);
+        Ok(false)
     }
 
     /// Moves messages from the backlog to the output, if this session is subscribed and its output
@@ -201,6 +229,7 @@ impl<S: Schema> Session<S> {
             return false;
         }
         match self.shared.parser.parse(line) {
+            Ok(Request::Hello { .. }) => self.queue_reply(&Reply::Welcome { line: self.line }),
             Ok(Request::Subscribe) => self.subscribe(),
             Ok(Request::Send { to, msg }) => self.forward_to_node(to, &msg),
             Err(reason) => {
@@ -219,7 +248,7 @@ impl<S: Schema> Session<S> {
         self.queue_reply(&Reply::Closed {
             reason: "a gateway speaks JSON lines over TCP, not HTTP",
         });
-        let peer = self.peer;
+        let peer = &self.peer;
         self.shared.count_and_warn(
             "rejected: garbage",
             format_args!("the gateway closes the connection from {peer}: it does not speak JSON"),

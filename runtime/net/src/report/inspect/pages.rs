@@ -1,4 +1,4 @@
-//! Serves the states of nodes as JSON, over HTTP on a loopback address.
+//! Serves the states of nodes as JSON, over HTTP on a socket of this machine.
 //!
 //! | endpoint | returns |
 //! |---|---|
@@ -12,7 +12,7 @@ use std::net::IpAddr;
 use evc_runtime::json::{write_str, write_value};
 use evc_runtime::{Process, Value};
 use hyper::body::Incoming;
-use hyper::header::HOST;
+use hyper::header::{AUTHORIZATION, HOST, HeaderValue, WWW_AUTHENTICATE};
 use hyper::http::uri::Authority;
 use hyper::{Request, StatusCode};
 use percent_encoding::percent_decode_str;
@@ -20,30 +20,53 @@ use percent_encoding::percent_decode_str;
 use super::{InspectError, Inspector, select};
 use crate::background::Background;
 use crate::report::http::{self, Page, text_page, with_content_type};
+use crate::socket::local::{LocalSocket, Secret};
 
 /// Serves the `/state` endpoints on their own thread, until the returned handle is dropped.
 ///
 /// # Errors
 /// If the system provides no thread.
 pub(crate) fn serve_state_endpoints<P: Process>(
-    socket: std::net::TcpListener,
+    socket: LocalSocket,
+    secret: Option<Secret>,
     inspector: Inspector<P>,
 ) -> std::io::Result<Background> {
-    http::start_server("inspection", socket, move |request| {
-        answer_state_request(request, inspector.clone())
-    })
+    let is_port = matches!(socket, LocalSocket::Tcp(_));
+    let answer = move |request: Request<Incoming>| {
+        let refusal = is_port.then(|| refusal_at_port(&request, secret.as_ref())).flatten();
+        let inspector = inspector.clone();
+        async move {
+            match refusal {
+                Some(refusal) => refusal,
+                None => answer_state_request(request, inspector).await,
+            }
+        }
+    };
+    http::start_server("inspection", || Ok(socket), answer)
+}
+
+/// Returns the refusal of a `request` that has come to a TCP port, unless it may see the states.
+fn refusal_at_port(request: &Request<Incoming>, secret: Option<&Secret>) -> Option<Page> {
+    if !is_for_loopback(request) {
+        let text = "the header `Host` has to name a loopback address\n";
+        return Some(text_page(StatusCode::FORBIDDEN, text));
+    }
+    let secret = secret?;
+    let authorization = request.headers().get(AUTHORIZATION);
+    let shown = authorization.and_then(|value| value.as_bytes().strip_prefix(b"Bearer "));
+    if shown.is_some_and(|shown| secret.matches(shown)) {
+        return None;
+    }
+    let text = "the request needs the header `Authorization: Bearer SECRET`\n";
+    let mut page = text_page(StatusCode::UNAUTHORIZED, text);
+    page.headers_mut().insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
+    Some(page)
 }
 
 async fn answer_state_request<P: Process>(
     request: Request<Incoming>,
     inspector: Inspector<P>,
 ) -> Page {
-    if !is_for_loopback(&request) {
-        return text_page(
-            StatusCode::FORBIDDEN,
-            "the header `Host` has to name a loopback address\n",
-        );
-    }
     let path = request.uri().path().trim_end_matches('/');
     let json = match path.splitn(4, '/').collect::<Vec<_>>()[..] {
         ["", "state"] => all_states_to_json(&inspector).await,

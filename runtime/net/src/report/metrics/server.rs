@@ -36,7 +36,10 @@ impl Server {
         let data = Arc::new(PageData { nodes: SetOnce::new(), stopping });
         let shared = Arc::clone(&data);
         let page = move |request| answer_request(request, Arc::clone(&shared));
-        Ok(Self { data, _thread: http::start_server("metrics", socket, page)? })
+        Ok(Self {
+            data,
+            _thread: http::start_server("metrics", || http::adopt_socket(socket), page)?,
+        })
     }
 
     /// Gives the server the metric sources of `nodes`, which are now running.

@@ -32,6 +32,10 @@ impl LinkStatus {
         self.state.send_replace(state);
     }
 
+    pub(super) fn is_connected(&self) -> bool {
+        matches!(*self.state.borrow(), State::Connected(_))
+    }
+
     /// Completes when a sender waits for a connection.
     pub(super) async fn wait_until_wanted(&self) {
         self.wanted.notified().await;

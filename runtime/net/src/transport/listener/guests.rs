@@ -17,7 +17,7 @@ use tokio::time::{sleep, timeout};
 use super::{Shared, report_panic};
 use crate::connection::Connection;
 use crate::frame::{self, FrameError};
-use crate::handshake::{HANDSHAKE_TIME_MAX, Hello, MessageId, Negotiated, TAKEN};
+use crate::handshake::{HANDSHAKE_TIME_MAX, Hello, MessageId, Negotiated, TAKEN, Terms};
 use crate::queue::Queue;
 use crate::report::observe::{DialError, Rejection};
 use crate::transport::link::{BACK_OFF, Link, LinkContext, PEER_TIMEOUT, Route, dial};
@@ -100,6 +100,8 @@ impl<S: Schema> Shared<S> {
                 at_once: true,
                 stays_connected: true,
                 admission: None,
+                terms: Terms::default(),
+                repeated: 0,
             };
             subscriptions.spawn(Arc::clone(self).receive_outputs(route, first_attempt.clone()));
         }

@@ -356,7 +356,7 @@ fn mistakes_in_the_sub_processes_of_two_thirds_are_rejected() {
         a stop is added: {"differs": 10, "noticed in runs": 5}
         `first` is false: {"differs": 4, "noticed in runs": 3}
         a key has the wrong argument: {"differs": 2, "noticed in runs": 0}
-        a key is invented: {"differs": 2, "noticed in runs": 2}
+        a key is invented: {"differs": 3, "noticed in runs": 2}
     "#]]
     .assert_eq(&table);
 }
@@ -377,7 +377,7 @@ fn mistakes_in_the_sub_processes_of_paxos_are_rejected() {
         a stop is added: {"differs": 8, "noticed in runs": 3}
         `first` is false: {"differs": 5, "noticed in runs": 1}
         a key has the wrong argument: {}
-        a key is invented: {"differs": 2, "noticed in runs": 2}
+        a key is invented: {"differs": 3, "noticed in runs": 2}
     "#]]
     .assert_eq(&table);
 }

@@ -55,6 +55,7 @@ impl Site {
     pub fn start(&self, node: &str, variant: &str) -> Node {
         let mut command = Command::new(program(variant));
         command.args(["--config", "four.toml", "--data", "data", "--node", node]);
+        command.arg("--without-peers");
         let node = Node::start(command.current_dir(&self.folder), &self.folder, node);
         wait_for("the start", || {
             let log = node.log();

@@ -5,7 +5,7 @@ metadata:
 data:
   leader-ring.toml: |
     boot = true
-    only-inputs = true
+    tls = false
 
     [locations]
     n1 = "leader-ring-0.leader-ring:7000"
@@ -109,6 +109,7 @@ spec:
             - --config=/etc/leader-ring/leader-ring.toml
             - --node-number=$(NUMBER)
             - --listen=[::]:7000
+            - --no-outputs
             - --data=/var/lib/leader-ring
             - --metrics=[::]:9101
           env:

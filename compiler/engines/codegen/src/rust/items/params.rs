@@ -1,11 +1,12 @@
 //! Generates `Params`: the values that a configuration sets.
 
-use evc_ir::{Param, ParamId, Ty};
+use evc_ir::{Constraint, Param, ParamId, Ty};
 use proc_macro2::{Ident, TokenStream};
 use quote::quote;
 
 use super::generics::Generics;
-use crate::rust::{Context, emit_declaration_doc, emit_doc_lines, facts};
+use crate::rust::expressions::scope::Scope;
+use crate::rust::{Context, emit_declaration_doc, emit_doc_lines, facts, print};
 
 impl Context<'_> {
     /// Returns the parameters that a configuration sets, with their Rust names. Unread parameters
@@ -72,7 +73,7 @@ impl Context<'_> {
     }
 
     /// Returns the lines of the `params!` invocation, which builds the struct from values: the
-    /// struct's name, and then each field with the type of its parameter.
+    /// struct's name, each constraint, and each field with the type of its parameter.
     pub(crate) fn params_table(&self) -> Vec<String> {
         let params = self.configured_params();
         let open = self.params_generics().to_argument_text();
@@ -80,7 +81,16 @@ impl Context<'_> {
             let ty = param.ty.to_string();
             format!("{}: {ty:?},", field_with_source_name(field, &param.name))
         });
-        std::iter::once(format!("Params{open};")).chain(rows).collect()
+        let constraints = self.system.constraints.iter().map(|Constraint { what, holds, span }| {
+            let what = format!("{what} ({})", self.cite_location(*span));
+            let holds = print::format_expression(Scope::of_header(self, holds).emit_value(holds));
+            format!("    where {what:?} {{ {holds} }}")
+        });
+        let given = if self.system.constraints.is_empty() { "" } else { " with params" };
+        let mut head: Vec<_> =
+            [format!("Params{open}{given}")].into_iter().chain(constraints).collect();
+        head.last_mut().expect("it has the name").push(';');
+        head.into_iter().chain(rows).collect()
     }
 }
 

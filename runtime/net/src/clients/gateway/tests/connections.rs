@@ -48,6 +48,7 @@ impl Running {
     async fn start(config: &Config, until: Option<&str>) -> Self {
         let address = unused();
         let gateways = Gateways::parse(&[address.to_string()], config, type_parameters()).unwrap();
+        let gateways = gateways.with_access(None, true).unwrap();
         let (sender, sums) = mpsc::unbounded_channel();
         let until = until.map(|header| Header::new([header]));
         let metrics = unused();

@@ -13,7 +13,11 @@ fn parse(options: &[&str], external: &str) -> String {
     let config = Config::parse("test.toml", &text).unwrap();
     let options: Vec<_> = options.iter().map(ToString::to_string).collect();
     match Gateways::parse(&options, &config, BTreeMap::new()) {
-        Ok(gateways) => format!("{:?}", gateways.addresses),
+        Ok(gateways) => {
+            let gateways =
+                gateways.addresses.iter().map(|(at, address)| format!("{at}: {address}"));
+            format!("{{{}}}", gateways.collect::<Vec<_>>().join(", "))
+        }
         Err(error) => error.to_string(),
     }
 }
@@ -24,16 +28,14 @@ fn only_loopback_addresses_are_accepted() {
     assert_eq!(one("127.0.0.1:7200"), "{anna: 127.0.0.1:7200}");
     assert_eq!(one("localhost:7200"), "{anna: 127.0.0.1:7200}");
     assert_eq!(one("[::1]:0"), "{anna: [::1]:0}");
-    assert_eq!(
-        one("0.0.0.0:7200"),
-        "`--gateway 0.0.0.0:7200`: 0.0.0.0 is not a loopback address, and a gateway has no \
-         authentication; use 127.0.0.1:7200 or [::1]:7200"
-    );
+    assert_eq!(one("unix:a=b"), "{anna: unix:a=b}");
+    assert_eq!(one("anna=unix:a=b"), "{anna: unix:a=b}");
+    assert!(one("0.0.0.0:7200").ends_with("use 127.0.0.1:7200 or [::1]:7200"));
     for address in ["[::]:7200", "192.0.2.1:7200"] {
         assert!(one(address).contains("is not a loopback address"), "{address}");
     }
-    for address in ["7200", ":7200", "127.0.0.1", "localhost.example:7200", "unix:/a"] {
-        assert!(one(address).contains("expected a loopback address with a port"), "{address}");
+    for address in ["7200", ":7200", "127.0.0.1", "localhost.example:7200", "unix:"] {
+        assert!(one(address).contains("a loopback address"), "{address}");
     }
 }
 

@@ -15,7 +15,7 @@ fn parse(line: &[u8]) -> Result<Value, String> {
     let parser = Parser::new(Arc::new(Messages::new()), &config(), &type_parameters());
     match parser.parse(&Line { bytes: line.to_vec(), length: line.len() })? {
         Request::Send { msg, .. } => Ok(Messages::new().body(&msg)),
-        Request::Subscribe => panic!("the line subscribes"),
+        Request::Subscribe | Request::Hello { .. } => panic!("the line sends no message"),
     }
 }
 
