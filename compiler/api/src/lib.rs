@@ -42,6 +42,8 @@
 mod advice;
 mod answer;
 mod chart_format;
+#[cfg(test)]
+mod conditions;
 pub mod conform;
 mod deployment;
 pub mod discovery;

@@ -16,6 +16,7 @@ mod agreement;
 mod bound;
 mod case;
 mod comparison;
+pub(crate) mod condition;
 mod covered;
 mod emitted;
 mod ends;

@@ -1,14 +1,14 @@
 //! Describes what a search has covered.
 
-use std::collections::BTreeSet;
-
 use evc_base::{count_with_noun, join_with_and, join_with_or};
 use evc_deployment::Deployment;
+use evc_deployment::columns::printable;
 use evc_runtime::Loc;
 use evc_runtime::sim::Recovery;
 use evc_search::{Coverage, Delays, Limit, Links, Network, Stops};
 use evc_verify::Scope;
 
+use super::condition::Condition;
 use crate::answer::Answer;
 
 /// The maximum number of nodes that are listed by name. Beyond it, only their number is printed.
@@ -96,10 +96,10 @@ fn describe_failures(network: Network, phrase: impl FnOnce(&str) -> String) -> S
     let Network { links, delays, drop, duplicate, crash, copies, lies, .. } = network;
     let mut clauses = Vec::new();
     if links == Links::Fifo {
-        clauses.push("messages arrive in order".to_owned());
+        clauses.push(Condition::InOrder);
     }
     if delays == Delays::Timed {
-        clauses.push("timers are slower than the network".to_owned());
+        clauses.push(Condition::SlowTimers);
     }
     let mut unlimited: Vec<&str> = Vec::new();
     if !network.waits() {
@@ -107,27 +107,20 @@ fn describe_failures(network: Network, phrase: impl FnOnce(&str) -> String) -> S
     } else if drop == Network::ANY {
         unlimited.push("lost");
     } else {
-        clauses.push(describe_message_limit(drop, "lost"));
+        clauses.push(Condition::Lost { count: drop, cuts: Vec::new() });
     }
     match duplicate {
         0 => {}
         Network::ANY => unlimited.push("duplicated"),
-        duplicate => clauses.push(describe_message_limit(duplicate, "duplicated")),
+        duplicate => clauses.push(Condition::Duplicated(duplicate)),
     }
-    clauses.extend(describe_crash_limit(crash));
+    clauses.extend((crash > 0).then_some(Condition::Crashes(crash)));
     if copies < u32::MAX && duplicate != Network::ANY {
-        clauses.push(describe_copy_limit(copies));
+        clauses.push(Condition::Copies(copies));
     }
-    match network.drift {
-        None => {}
-        Some(0) => clauses.push("clocks do not drift".to_owned()),
-        Some(drift) => clauses.push(format!("clocks drift by at most {drift}%")),
-    }
-    if lies == 0 {
-        clauses.push("Byzantine nodes send no messages".to_owned());
-    } else if lies != Network::ANY {
-        clauses.push(format!("Byzantine nodes send at most {}", count_with_noun(lies, "message")));
-    }
+    clauses.extend(network.drift.map(Condition::Drift));
+    clauses.extend((lies != Network::ANY).then_some(Condition::Lies(lies)));
+    let clauses: Vec<String> = clauses.iter().map(Condition::to_string).collect();
     let mut parts = Vec::new();
     if !unlimited.is_empty() {
         parts.push(phrase(&join_with_or(&unlimited)));
@@ -140,26 +133,9 @@ fn describe_failures(network: Network, phrase: impl FnOnce(&str) -> String) -> S
 
 /// Describes the failures that a proof from local transitions has covered.
 pub fn describe_proved_environment(network: Network) -> String {
-    let crashes =
-        describe_crash_limit(network.crash).map(|limit| format!(", assuming that {limit}"));
+    let crashes = (network.crash > 0)
+        .then(|| format!(", assuming that {}", Condition::Crashes(network.crash)));
     format!("for any loss, duplication and delay of messages{}", crashes.unwrap_or_default())
-}
-
-/// Returns a phrase such as `there are at most 2 crashes`, or `None` if `count` is 0.
-fn describe_crash_limit(count: u32) -> Option<String> {
-    match count {
-        0 => None,
-        1 => Some("there is at most 1 crash".to_owned()),
-        count => Some(format!("there are at most {count} crashes")),
-    }
-}
-
-/// Returns a phrase such as `at most 2 copies of each message are in flight to a node`.
-fn describe_copy_limit(count: u32) -> String {
-    match count {
-        1 => "at most 1 copy of each message is in flight to a node".to_owned(),
-        count => format!("at most {count} copies of each message are in flight to a node"),
-    }
 }
 
 /// Returns the report lines `links:` and `nodes:`, which say how links and nodes may fail. `is_any`
@@ -169,7 +145,7 @@ pub fn describe_failure_model(scope: &Scope, network: Network, is_any: bool) -> 
     let all: Vec<Loc> = deployment.config.internal().collect();
     let nodes = match &all[..] {
         [] => return String::new(),
-        [node] => format!("`{node}` may"),
+        [_] => format!("{} may", named(&all)),
         nodes if nodes.len() > NAMED_MAX => format!("each of the {} nodes may", nodes.len()),
         nodes => format!("{} may each", named(nodes)),
     };
@@ -180,9 +156,9 @@ pub fn describe_failure_model(scope: &Scope, network: Network, is_any: bool) -> 
         (Links::Unordered, Delays::Timed) => "messages may be reordered",
         (Links::Fifo, Delays::Timed) => "messages arrive in order",
     };
-    let lost = network.waits().then(|| format!("; {}", describe_losses(deployment, drop)));
+    let lost = network.waits().then(|| format!("; {}", loss_limit(deployment, drop)));
     let lost = lost.unwrap_or_default();
-    let duplicated = describe_message_limit(duplicate, "duplicated");
+    let duplicated = Condition::Duplicated(duplicate);
     let failures = &deployment.environment;
     let crashing: Vec<Loc> =
         all.iter().copied().filter(|node| failures.crashes.includes(*node)).collect();
@@ -209,7 +185,8 @@ pub fn describe_failure_model(scope: &Scope, network: Network, is_any: bool) -> 
             let hint = " (to test a restart that keeps only durable state, add `--crashes 1 \
                         --recovery kept`)";
             format!(
-                "{nodes} stop for good; no node restarts{}",
+                "{nodes} stop for good; {}{}",
+                Condition::Crashes(0),
                 if notices_restarts { hint } else { "" }
             )
         }
@@ -242,7 +219,7 @@ pub fn describe_failure_model(scope: &Scope, network: Network, is_any: bool) -> 
 fn describe_crashes(count: u32, nodes: &[Loc], all: usize) -> String {
     match (count, nodes) {
         (1, _) if nodes.len() == all => "one node may crash and restart once".to_owned(),
-        (1, [node]) => format!("`{node}` may crash and restart once"),
+        (1, [_]) => format!("{} may crash and restart once", named(nodes)),
         (1, _) => format!("one of {} may crash and restart once", named(nodes)),
         _ if nodes.len() == all => {
             format!("nodes may crash and restart up to {count} times in total")
@@ -251,20 +228,11 @@ fn describe_crashes(count: u32, nodes: &[Loc], all: usize) -> String {
     }
 }
 
-/// Describes the limit of `drop` lost messages and the links that may be cut, as in ``no message is
-/// lost (except on the link `a:b`, which may be cut)``.
-fn describe_losses(deployment: &Deployment, drop: u32) -> String {
-    let lost = describe_message_limit(drop, "lost");
-    let links = deployment.environment.cuts.iter().map(|[one, other]| format!("`{one}:{other}`"));
-    let links: Vec<String> = links.collect();
-    let relation = if drop == Network::ANY { "also" } else { "except" };
-    match &links[..] {
-        [] => lost,
-        [link] => format!("{lost} ({relation} on the link {link}, which may be cut)"),
-        _ => {
-            format!("{lost} ({relation} on the links {}, which may be cut)", join_with_and(&links))
-        }
-    }
+/// Returns the condition that at most `drop` messages are lost, besides those on links that may be
+/// cut.
+fn loss_limit(deployment: &Deployment, drop: u32) -> Condition {
+    let cuts = deployment.environment.cuts.iter().map(|[one, other]| format!("{one}:{other}"));
+    Condition::Lost { count: drop, cuts: cuts.collect() }
 }
 
 /// Returns a `client:` line for each client, which says which requests may arrive at which nodes,
@@ -279,7 +247,9 @@ pub fn describe_clients(deployment: &Deployment) -> String {
         let mut nodes: Vec<String> = client
             .requests
             .iter()
-            .filter_map(|request| Some(format!("`{}`", request.to.as_ref()?)))
+            .filter_map(|request| {
+                Some(format!("`{}`", printable(&request.to.as_ref()?.to_string())))
+            })
             .collect();
         nodes.dedup();
         let values = match client.requests.len() / nodes.len() {
@@ -298,18 +268,9 @@ pub fn describe_clients(deployment: &Deployment) -> String {
 
 /// Lists `nodes` for a sentence, as in `` `a` and `b` ``.
 pub fn named(nodes: &[Loc]) -> String {
-    join_with_and(&nodes.iter().map(|node| format!("`{node}`")).collect::<Vec<_>>())
-}
-
-/// Describes a limit of `count` affected messages. For example, 2 and `lost` give
-/// `at most 2 messages are lost`.
-fn describe_message_limit(count: u32, what: &str) -> String {
-    match count {
-        0 => format!("no message is {what}"),
-        1 => format!("at most 1 message is {what}"),
-        Network::ANY => format!("any number of messages may be {what}"),
-        count => format!("at most {count} messages are {what}"),
-    }
+    join_with_and(
+        &nodes.iter().map(|node| format!("`{}`", printable(node.name()))).collect::<Vec<_>>(),
+    )
 }
 
 /// Describes the limits on failures that apply to liveness properties but not to safety properties.
@@ -321,30 +282,19 @@ pub fn liveness_conditions(
     is_any: bool,
 ) -> Vec<String> {
     let Network { links, delays, drop, duplicate, crash, copies, .. } = network;
-    let ordered =
-        (is_any && links == Links::Fifo).then(|| "links keep the order of messages".to_owned());
-    let timed = (is_any && delays == Delays::Timed)
-        .then(|| "timers are slower than the network".to_owned());
+    let ordered = (is_any && links == Links::Fifo).then_some(Condition::InOrder);
+    let timed = (is_any && delays == Delays::Timed).then_some(Condition::SlowTimers);
     let few = (copies < u32::MAX && (is_any || duplicate == Network::ANY))
-        .then(|| describe_copy_limit(copies));
-    let lost = (is_any || !network.waits()).then(|| describe_losses(deployment, drop));
-    let duplicated = is_any.then(|| describe_message_limit(duplicate, "duplicated"));
-    let chosen = |nodes: &Option<BTreeSet<Loc>>| {
-        nodes.as_ref().map(|nodes| named(&Vec::from_iter(nodes.iter().copied())))
-    };
-    let stopped = (delays == Delays::Any).then(|| match (stops.count, chosen(&stops.nodes)) {
-        (0, _) => "no node stops".to_owned(),
-        (1, None) => "at most 1 node stops".to_owned(),
-        (count, None) => format!("at most {count} nodes stop"),
-        (count, Some(nodes)) if stops.nodes.iter().flatten().count() <= count as usize => {
-            format!("only {nodes} may stop")
-        }
-        (count, Some(nodes)) => format!("only {count} of {nodes} may stop"),
+        .then_some(Condition::Copies(copies));
+    let lost = (is_any || !network.waits()).then(|| loss_limit(deployment, drop));
+    let duplicated = is_any.then_some(Condition::Duplicated(duplicate));
+    let stopped = (delays == Delays::Any).then(|| Condition::Stops {
+        count: stops.count,
+        among: stops.nodes.as_ref().map(|nodes| nodes.iter().map(Loc::to_string).collect()),
+        is_beside_crashes: crash > 0,
     });
-    // A node that crashes also stops for a while, but this condition does not limit crashes.
-    let stopped = stopped.map(|words| if crash > 0 { words + " for good" } else { words });
     // A crash breaks connections, but the search loses their messages only within the `drop` limit.
-    let kept = (links == Links::Fifo && crash > 0)
-        .then(|| "messages in flight between nodes survive crashes".to_owned());
-    [ordered, timed, few, lost, duplicated, stopped, kept].into_iter().flatten().collect()
+    let kept = (links == Links::Fifo && crash > 0).then_some(Condition::MessagesSurviveCrashes);
+    let conditions = [ordered, timed, few, lost, duplicated, stopped, kept];
+    conditions.iter().flatten().map(Condition::to_string).collect()
 }

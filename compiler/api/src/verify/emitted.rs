@@ -8,6 +8,7 @@
 use std::collections::BTreeSet;
 
 use evc_deployment::Deployment;
+use evc_deployment::columns::printable;
 use evc_driver::config;
 use evc_interp::Messages;
 use evc_runtime::Schema;
@@ -71,7 +72,7 @@ pub fn generate_rust_test(
     };
     let mut text = format!("//! A run in which `{name}` {does}, found by `evc verify`.\n//!\n");
     for line in why.lines() {
-        text.push_str(&format!("//! {line}\n"));
+        text.push_str(&format!("//! {}\n", printable(line)));
     }
     text.push_str(&file_head(network));
     text.push_str(&format!("\nevc_net::program!(Specification, {:?}, spec);\n\n", system.name));
@@ -269,7 +270,8 @@ fn to_rust_identifier(name: &str) -> String {
 /// Formats `text` as a Rust string literal. The literal is raw if `text` contains a quote, a
 /// backslash or a newline.
 fn string_literal(text: &str) -> String {
-    if !text.contains(['"', '\\', '\n']) {
+    let is_plain = text.split('\n').all(|line| printable(line) == line);
+    if !is_plain || !text.contains(['"', '\\', '\n']) {
         return format!("{text:?}");
     }
     let longest = (0..).find(|count| !text.contains(&format!("\"{}", "#".repeat(*count))));

@@ -30,6 +30,7 @@ evc_tests::test_each! {
     classes,
     clients,
     commands,
+    conditions,
     configuration,
     #[ignore = "slow"]
     conform,
