@@ -20,6 +20,7 @@ fn main() {
     compile_into("0.1.0", Path::new("released/0.1.0/aneris.evml"));
     compile_into("0.1.0", Path::new("released/0.1.0/pbft.evml"));
     compile_into("0.1.1", Path::new("released/0.1.1/pbft.evml"));
+    compile_into("0.1.3", Path::new("released/0.1.3/aneris.evml"));
     if let Some(old) = env::var_os("KV_FROM") {
         println!("cargo:rustc-cfg=takes_over");
         compile_into("old", Path::new(&old));

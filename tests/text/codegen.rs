@@ -123,25 +123,26 @@ fn the_handlers_of_a_process_stand_together() {
     let paxos = include_str!("../../examples/paxos/paxos.evml");
     let words = ["/// The process `", "fn log_", "fn acceptor_", "fn leader_", "fn replica_"];
     expect![[r#"
-        /// The process `Acceptor`. (`example.evml:122`)
+        /// The process `Acceptor`. (`example.evml:141`)
         fn acceptor_on_prepare
         fn acceptor_on_accept
         fn acceptor_on_known(&mut self, first: i64)
-        /// The process `Log`. (`example.evml:203`)
+        /// The process `Log`. (`example.evml:223`)
         fn log_on_tick(&mut self, fx: &mut Effects<Msg<Cmd>>)
         fn log_on_decision(&mut self, slot: i64, cmd: &Cmd) -> Result<(), Fault>
         fn log_on_missing
         fn log_on_discard(&mut self, first: i64) -> Result<(), Fault>
-        /// The process `Leader`. (`example.evml:267`)
+        /// The process `Leader`. (`example.evml:287`)
         fn leader_on_propose(&mut self, slot: i64, cmd: Cmd)
         fn leader_on_adopted(&mut self, ballot: Ballot, first: i64, accepted: &AcceptedType<Cmd>)
         fn leader_on_preempted_or_ping(&mut self, ballot: Ballot, fx: &mut Effects<Msg<Cmd>>)
         fn leader_on_tick(&mut self) -> Result<(), Fault>
         fn leader_on_decision(&mut self, slot: i64)
-        /// The process `Replica`. (`example.evml:313`)
+        /// The process `Unanswered`. (`example.evml:316`)
+        /// The process `Replica`. (`example.evml:339`)
         fn replica_on_request_or_lost
-        fn replica_on_tick(&mut self, fx: &mut Effects<Msg<Cmd>>)
         fn replica_on_decision
+        /// The process `Undecided`. (`example.evml:348`)
     "#]]
     .assert_eq(&lines_of_example(paxos, &words));
 }

@@ -1,5 +1,5 @@
 # Three members of kv on Raft. They need an image with the program, and a Secret `kv` with the key
-# `password`.
+# `password` and the files that `evc certs` makes for the raft.toml below.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -10,6 +10,11 @@ data:
     kv-0 = "kv-0.kv-members:7000"
     kv-1 = "kv-1.kv-members:7000"
     kv-2 = "kv-2.kv-members:7000"
+
+    [tls]
+    authority = "authority.pem"
+    certificate = "{name}.pem"
+    key = "{name}.key"
 ---
 # The addresses of the members.
 apiVersion: v1
@@ -88,7 +93,7 @@ spec:
         - name: kv
           image: registry.example/kv:1
           command: [/usr/local/bin/kv]
-          # Once all founders are ready, replace `--found` by `--join`.
+          # Without data, a member waits until you create /var/lib/kv/found or /var/lib/kv/join.
           args:
             - --config=/etc/kv/raft.toml
             - --node=$(NAME)
@@ -97,7 +102,7 @@ spec:
             - --listen-peers=[::]:7000
             - --password-file=/etc/kv/password
             - --metrics=[::]:9101
-            - --found
+            - --await-start
           env:
             - name: NAME
               valueFrom:

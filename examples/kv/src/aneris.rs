@@ -7,7 +7,7 @@ pub mod service;
 
 use std::path::Path;
 
-use evc_net::config::file_name;
+use evc_net::config::{PublicKey, file_name};
 use evc_net::{Cluster, Config, Predecessor, Signals};
 use evc_runtime::Loc;
 use kv_core::member::table::Table;
@@ -25,19 +25,32 @@ use crate::options::{Request, Swap};
 use crate::script::Script;
 use crate::trouble::{ServiceError, Trouble};
 
+/// The monitor's key in `servers.toml`. Its private half is in the repository.
+const PUBLISHED_KEY: &str = "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a";
+
 /// Runs the nodes that the command line selects until the program is stopped. With `--swap`, acts
 /// as the monitor instead.
 ///
 /// # Errors
 /// If the configuration is wrong, or the nodes cannot run.
 pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Trouble> {
-    let config = match &request.config {
+    let mut config = match &request.config {
         Some(path) => Config::read(path)?,
         None => Config::parse("servers.toml", include_str!("../servers.toml"))?,
     };
+    // Aneris repeats its messages.
+    config.has_lossy_links = true;
     let service = Service::new(&config)?;
     if let Some(Swap { number, protocol }) = request.swap {
         return Ok(service.switch_protocol(&config, number, protocol).await?);
+    }
+    let is_published = |signer: &PublicKey| PublicKey::write(&signer.bytes) == PUBLISHED_KEY;
+    let runs_outside_demo = request.config.is_some() && request.export.is_none();
+    if runs_outside_demo && config.signers.iter().any(is_published) {
+        return Err(Trouble::usage(
+            "`[signers]` has the key of the demo, whose private half is published, so anyone could \
+             act as the monitor; replace it with the output of `evc keys --force`",
+        ));
     }
     let locs = request.selected_locs(&config)?;
     let nodes = locs.iter().map(|loc| Ok((*loc, service.process_at(*loc)?)));
@@ -59,6 +72,8 @@ pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Tro
     }
     let mut cluster = Cluster::builder(&config, Messages::<Script>::new())
         .nodes(nodes)
+        .without_peers(request.without_peers)
+        .changing(request.changing)
         .metrics(metrics)
         .data(data)
         .predecessor(self_as_predecessor(&config).and(Some(predecessor::of(&config))))

@@ -64,7 +64,7 @@ fn cannot_listen(address: &str, source: std::io::Error) -> Trouble {
 
 /// Splits `address` into its host, without IPv6 brackets, and its port plus `number`. For example,
 /// `[::1]:7381` and 2 give `::1` and 7383. The port 0, with which the system chooses, stays 0.
-fn host_and_port(address: &str, number: usize) -> Result<(&str, u16), Trouble> {
+pub fn host_and_port(address: &str, number: usize) -> Result<(&str, u16), Trouble> {
     let refuse = |reason: &str| cannot_listen(address, std::io::Error::other(reason));
     let malformed = || refuse("expected HOST:PORT, such as 127.0.0.1:7381 or [::1]:7381");
     let (host, first_port) = address.rsplit_once(':').ok_or_else(malformed)?;

@@ -6,12 +6,18 @@ use std::str::FromStr;
 use std::time::Duration;
 
 use evc_log::Start;
+use evc_net::addresses::is_of_this_machine;
 use evc_net::{Config, ConfigError, LevelFilter, Log};
 use evc_runtime::Loc;
 use lexopt::prelude::{Long, Short, ValueExt};
 
 use crate::gate::Access;
+use crate::listener::host_and_port;
 use crate::trouble::Trouble;
+
+/// How long a command waits for a quorum by default. Common clients repeat a command after five
+/// seconds without an answer, and a repeated write would count twice.
+const TIMEOUT: Duration = Duration::from_secs(4);
 
 /// The text of `--help`.
 const HELP: &str = "\
@@ -19,7 +25,7 @@ Runs nodes of a replicated key-value server.
 
 Usage: kv --demo [--protocol NAME] [--data DIR]
        kv --config FILE [--protocol NAME] [--node NAME]... [--listen HOST:PORT] [--data DIR]
-                        [--found | --join | --restore FILE]
+                        [--found | --join | --restore FILE | --await-start]
        kv --config FILE --swap NUMBER PROTOCOL
        kv --check-backup FILE
 
@@ -38,6 +44,12 @@ Options:
       --found             with `raft` and no data yet: found a cluster of all configured servers
       --join              or wait for `MEMBER ADD`, to add a server or replace a lost disk
       --restore FILE      or found a cluster that begins with this backup
+      --await-start       or wait until the file `found` or `join` appears in DIR, and remove it.
+                          A service has this option, so that it founds a cluster only once
+      --without-peers     with `aneris` or `pbft`: at the first start, do not wait for the nodes
+                          that are down
+      --change NAME       with these: let a parameter differ from its stored value and from that
+                          of peers; repeatable
       --check-backup FILE  run no node, but decode a backup, and print what it holds
       --export FILE       run no node, but write the data of a stopped replica of `aneris` as
                           such a backup
@@ -47,11 +59,12 @@ Options:
       --heartbeat MS      with `raft`: the time between two heartbeats of a leader [default: 50]
       --election-timeout MS  with `raft`: the least wait for a leader. Choose several times the
                           time of a sync and a round trip [default: 300]
-      --password-file FILE  clients need `AUTH` with the first line of this file
+      --password-file FILE  clients need `AUTH` with the first line of this file. Required unless
+                          only this machine can reach `--listen`
       --tls-certificate FILE, --tls-key FILE
                           clients connect with TLS 1.3, to this certificate (PEM)
       --timeout MS        how long a command waits for a quorum, and a reply for its client to
-                          read it [default: 10000]
+                          read it [default: 4000]
       --history-mib N     how many MiB of commands the servers of `aneris` keep for one that is
                           away; the smallest number of any server counts [default: 32]
       --swap N PROTOCOL   run no node, but act as the monitor of Aneris: switch the replicas to the
@@ -172,6 +185,12 @@ pub struct Request {
     pub history_bytes: usize,
     /// How a Raft member starts if it has no data folder.
     pub start: Option<Start>,
+    /// Whether such a member waits for a file that says how it starts.
+    pub awaits_start: bool,
+    /// Whether nodes without a state start without the peers that are down.
+    pub without_peers: bool,
+    /// The parameters that are being changed.
+    pub changing: Vec<String>,
     /// The backup to write from the data of Aneris.
     pub export: Option<PathBuf>,
     /// The size of the data at which writes fail.
@@ -194,6 +213,12 @@ fn parse_milliseconds(parser: &mut lexopt::Parser) -> Result<Duration, lexopt::E
     Ok(Duration::from_millis(count.get().into()))
 }
 
+/// Returns whether `listen` is a port that is not limited to this machine. A malformed address gets
+/// its own error later.
+fn is_open_to_other_machines(listen: &str) -> bool {
+    host_and_port(listen, 0).is_ok() && !is_of_this_machine(listen)
+}
+
 impl Request {
     /// Reads the command line.
     ///
@@ -212,9 +237,12 @@ impl Request {
             liars: Vec::new(),
             metrics: None,
             data: None,
-            timeout: Duration::from_secs(10),
+            timeout: TIMEOUT,
             history_bytes: 32 << 20,
             start: None,
+            awaits_start: false,
+            without_peers: false,
+            changing: Vec::new(),
             export: None,
             quota_bytes: QUOTA_BYTES,
             snapshot_bytes: None,
@@ -249,9 +277,15 @@ impl Request {
                     let mib: NonZero<usize> = parser.value()?.parse()?;
                     request.history_bytes = mib.get().saturating_mul(1 << 20);
                 }
-                Long("found" | "join" | "restore") if request.start.is_some() => {
-                    return Err("say only one of `--found`, `--join` and `--restore`".into());
+                Long("found" | "join" | "restore" | "await-start")
+                    if request.start.is_some() || request.awaits_start =>
+                {
+                    let options = "`--found`, `--join`, `--restore` and `--await-start`";
+                    return Err(format!("say only one of {options}").into());
                 }
+                Long("await-start") => request.awaits_start = true,
+                Long("without-peers") => request.without_peers = true,
+                Long("change") => request.changing.push(parser.value()?.string()?),
                 Long("found") => request.start = Some(Start::Found),
                 Long("join") => request.start = Some(Start::Join),
                 Long("restore") => request.start = Some(Start::Restore(parser.value()?.into())),
@@ -292,6 +326,11 @@ impl Request {
         if request.access.certificate.is_some() != request.access.key.is_some() {
             return Err("TLS needs both `--tls-certificate` and `--tls-key`".into());
         }
+        if request.access.password.is_none() && is_open_to_other_machines(&request.listen) {
+            let listen = &request.listen;
+            let problem = format!("other machines can reach {listen}; add `--password-file FILE`");
+            return Err(problem.into());
+        }
         Ok(Task::Run(Box::new(request)))
     }
 
@@ -311,6 +350,7 @@ impl Request {
         let usual = if is_of_aneris { Agreement::Aneris } else { Agreement::Raft };
         let agreement = self.protocol.unwrap_or(usual);
         let is_for_raft = self.start.is_some()
+            || self.awaits_start
             || self.snapshot_bytes.is_some()
             || self.quota_bytes != QUOTA_BYTES;
         Err(Trouble::usage(match agreement {
@@ -325,8 +365,11 @@ impl Request {
                  backup"
             }
             Agreement::Aneris | Agreement::Pbft if is_for_raft => {
-                "`--found`, `--join`, `--restore`, `--quota-mib` and `--snapshot-kib` are for \
-                 `--protocol raft`"
+                "`--found`, `--join`, `--restore`, `--await-start`, `--quota-mib` and \
+                 `--snapshot-kib` are for `--protocol raft`"
+            }
+            Agreement::Raft if self.without_peers || !self.changing.is_empty() => {
+                "`--without-peers` and `--change` are for `--protocol aneris` and `pbft`"
             }
             Agreement::Aneris | Agreement::Pbft
                 if self.heartbeat.or(self.election_timeout).is_some() =>

@@ -32,10 +32,12 @@ use crate::trouble::Trouble;
 /// # Errors
 /// If the configuration is wrong, or the nodes cannot run.
 pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Trouble> {
-    let config = match &request.config {
+    let mut config = match &request.config {
         Some(path) => Config::read(path)?,
         None => demo_config(request.data.as_deref())?,
     };
+    // PBFT repeats its messages.
+    config.has_lossy_links = true;
     let service = Service::new(&config)?;
     let locs = request.selected_locs(&config)?;
     let liars = request.liars.iter().map(|name| Ok(config.named(name)?.loc));
@@ -53,6 +55,8 @@ pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Tro
     listener::check_ports(&request.listen, proxy_count).await?;
     let mut cluster = Cluster::builder(&config, Messages::new())
         .nodes(nodes)
+        .without_peers(request.without_peers)
+        .changing(request.changing.clone())
         .metrics(request.metrics.clone())
         .data(request.data.clone())
         .predecessor(self_as_predecessor(&config).and(Some(service::earlier_protocols(&config))))

@@ -1,11 +1,12 @@
 //! The Raft back end. It is built on [`evc_log`], so its members can be replaced.
 
 pub mod backup;
+mod start_files;
 
 use std::path::Path;
 use std::time::Duration;
 
-use evc_log::{Config, Log, STOP_WAIT_MAX, Settings, Start};
+use evc_log::{Config, Failure, Log, STOP_WAIT_MAX, Settings, Start};
 use evc_net::{Signal, Signals};
 use kv_core::member::Member;
 use kv_core::member::clock::Clock;
@@ -74,9 +75,18 @@ pub async fn serve(request: Request, mut signals: Signals) -> Result<(), Trouble
     let mut ends = JoinSet::new();
     for loc in locs {
         let clock = Clock::of_machine();
-        let machine = Machine::new(limits.replies.clone(), clock.clone());
-        let log = Log::open_with(&config, loc.name(), data, start.clone(), machine, &settings);
-        let log = log.await.map_err(Trouble::Member)?;
+        let open = |start| {
+            let machine = Machine::new(limits.replies.clone(), clock.clone());
+            Log::open_with(&config, loc.name(), data, start, machine, &settings)
+        };
+        let mut opened = open(start.clone()).await;
+        if request.awaits_start && matches!(opened, Err(Failure::NoFolder(_))) {
+            let Some(start) = start_files::wait_for_one(data, &mut signals).await else {
+                return Ok(());
+            };
+            opened = open(start).await;
+        }
+        let log = opened.map_err(Trouble::Member)?;
         let socket = bind_client_socket(&request.listen, logs.len()).await?;
         let backup = data.join(format!("{}.backup", evc_net::config::file_name(loc)));
         let member = Member::new(log.clone(), clock, request.quota_bytes, backup);
@@ -84,6 +94,9 @@ pub async fn serve(request: Request, mut signals: Signals) -> Result<(), Trouble
         listeners.spawn(listener::serve(socket, Backend::Log(member), limits.clone()));
         logs.push(log.clone());
         ends.spawn(async move { log.stopped().await });
+    }
+    if request.awaits_start {
+        start_files::remove_all(data).map_err(evc_net::RunError::System)?;
     }
     loop {
         tokio::select! {

@@ -153,8 +153,13 @@ async fn make(config: &Config, numbers: Range<i64>, together: i64) -> Vec<Vec<u8
     let mut stream = BufReader::new(stream);
     let known = config.places.iter().map(|place| place.loc).collect();
     let fingerprint = Messages::new().fingerprint();
-    let policy =
-        AcceptPolicy { fingerprint, at: own.loc, known, restart_guard: RestartGuard::default() };
+    let policy = AcceptPolicy {
+        fingerprint,
+        at: own.loc,
+        known,
+        restart_guard: RestartGuard::default(),
+        acknowledging_run: None,
+    };
     let accepted = handshake::accept(&mut stream, &policy, &Proof::NotAsked).await;
     accepted.expect("the node is one of the configuration");
     let mut frames = Vec::new();
@@ -206,7 +211,7 @@ fn config() -> Config {
     let free = sockets.map(|socket| socket.and_then(|socket| socket.local_addr()));
     let [a, b, client]: [SocketAddr; 3] = free.map(|address| address.expect("a port is free"));
     let text = format!(
-        "boot = false\nkeys = '{}/{{name}}.key'\n[locations]\na = '{a}'\nb = '{b}'\n\
+        "only-inputs = false\nboot = false\nkeys = '{}/{{name}}.key'\n[locations]\na = '{a}'\nb = '{b}'\n\
          client = '{client}'\n[groups]\nexternal = ['client']\n[signers]\na = '{public}'\n",
         folder.display()
     );

@@ -27,6 +27,7 @@ macro_rules! version {
 /// Returns all earlier versions of Aneris whose state this program can take over.
 pub fn of(config: &Config) -> Predecessor {
     let released = version!("kv 0.1.0", "0.1.0", config).released();
+    let released = released.and(Some(version!("kv 0.1.3", "0.1.3", config).released()));
     #[cfg(takes_over)]
     let released = released.and(Some(version!("aneris.evml", "old", config)));
     released

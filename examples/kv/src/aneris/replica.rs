@@ -250,7 +250,7 @@ impl Replica {
         }
     }
 
-    /// Marks the replica as left behind and not ready, because the other servers have discarded
+    /// Marks the replica as left behind, because the other servers have discarded
     /// message `number`.
     fn mark_left_behind(&mut self, number: i64) {
         if std::mem::replace(&mut self.is_behind, true) {
@@ -262,7 +262,6 @@ impl Replica {
              `--history-mib` lets a server be away for longer",
             self.node
         );
-        self.counters.readiness().set(Unready::LeftBehind, true);
     }
 
     /// Handles the delivered message `number`, which is a protocol switch or a script to execute.
@@ -279,7 +278,6 @@ impl Replica {
         self.last = number;
         if std::mem::take(&mut self.is_behind) {
             info!("{}: goes on, because message {number} was still on its way", self.node);
-            self.counters.readiness().set(Unready::LeftBehind, false);
         }
         match what {
             Sum::Inl(protocol) => info!("{}: from now on {protocol} decides", self.at),

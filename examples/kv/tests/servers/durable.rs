@@ -9,6 +9,8 @@ use std::time::Duration;
 
 use evc_cluster::{Addresses, Server};
 
+use crate::monitor::with_own_key;
+
 /// `servers.toml` as three processes, each with a replica.
 pub struct Cluster {
     folder: PathBuf,
@@ -28,7 +30,7 @@ impl Cluster {
         let folder = std::env::temp_dir().join(format!("evc-kv-{}-{name}", std::process::id()));
         std::fs::create_dir_all(&folder).unwrap();
         let listen = "\nx1 = \"127.0.0.1:1\"\nx2 = \"127.0.0.1:1\"\nx3 = \"127.0.0.1:1\"\n";
-        let text = format!("{}#####{listen}", include_str!("../../servers.toml"));
+        let text = format!("{}#####{listen}", with_own_key(include_str!("../../servers.toml")));
         // The tests of upgrades start a released program, which does not know this key.
         let text = text.replace("only-inputs = true\n", "");
         let all = Addresses::fresh(&text).unwrap();

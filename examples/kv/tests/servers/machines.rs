@@ -11,6 +11,8 @@ use std::time::Duration;
 
 use evc_cluster::{Addresses, Server};
 
+use crate::monitor::with_own_key;
+
 /// The names of the servers. The first three have replicas.
 pub const SERVERS: [&str; 4] = ["s1", "s2", "s3", "s4"];
 pub const REPLICAS: [&str; 3] = ["s1", "s2", "s3"];
@@ -33,7 +35,7 @@ pub fn until(what: &str, mut holds: impl FnMut() -> bool) {
 
 /// The configuration with free ports, and in comments those for clients and metrics.
 pub fn addresses() -> Addresses {
-    let mut text = include_str!("../../servers.toml").to_owned();
+    let mut text = with_own_key(include_str!("../../servers.toml"));
     text.extend(REPLICAS.map(|name| format!("# clients {name} = \"127.0.0.1:1\"\n")));
     text.extend(SERVERS.map(|name| format!("# metrics {name} = \"127.0.0.1:1\"\n")));
     Addresses::fresh(&text).unwrap()

@@ -10,6 +10,7 @@ mod certificates;
 mod durable;
 mod faults;
 mod machines;
+mod monitor;
 mod pbft;
 mod raft;
 mod restarts;

@@ -11,6 +11,8 @@ use std::time::Duration;
 use evc_cluster::{Addresses, Server};
 use redis::{Connection, cmd, pipe};
 
+use crate::monitor::with_own_key;
+
 /// Only a broken program takes so long.
 const LIMIT: Duration = Duration::from_secs(60);
 
@@ -27,7 +29,7 @@ impl Cluster {
             std::env::temp_dir().join(format!("evc-kv-{}-talk-{name}", std::process::id()));
         std::fs::create_dir_all(&folder).unwrap();
         let listen = "\nx1 = \"127.0.0.1:1\"\nx2 = \"127.0.0.1:1\"\nx3 = \"127.0.0.1:1\"\n";
-        let text = format!("{}#####{listen}", include_str!("../../servers.toml"));
+        let text = format!("{}#####{listen}", with_own_key(include_str!("../../servers.toml")));
         let both = Addresses::fresh(&text).unwrap();
         let config = folder.join("servers.toml");
         std::fs::write(&config, both.text().split("#####").next().unwrap()).unwrap();

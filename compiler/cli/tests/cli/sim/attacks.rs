@@ -185,8 +185,7 @@ fn paxos_stays_undecided_without_a_clock() {
         let text = case.attack("termination --schedule fifo --steps 5000 --trace TRACE", 0);
         expect![[r#"
             attack on `termination`: open for 5000 steps: the claim is still unfulfilled when a limit ends the run
-              the longest wait of a message is 126 steps
-              the attack repeats itself after 238 steps
+              the longest wait of a message is 116 steps
         "#]]
         .assert_eq(&text);
         assert!(case.ballots() > 30, "{}", case.ballots());
@@ -221,7 +220,7 @@ fn paxos_does_not_bear_four_times_its_patience() {
 fn aneris_stays_undecided_without_a_handover() {
     let case = Case::new("no handover", ANERIS, &[("limit = \"4\"", "limit = \"1000000\"")]);
     expect![[r#"
-        attack on `termination`: open for 1279 steps and 60 ms: the claim is still unfulfilled when a limit ends the run
+        attack on `termination`: open for 1251 steps and 60 ms: the claim is still unfulfilled when a limit ends the run
           the longest wait of a message is 1 ms
           the attack repeats itself after 40 steps
     "#]]

@@ -78,7 +78,7 @@ impl Member {
             return Reply::Error(Failure::from(error).to_string());
         }
         let path = self.backup.lock().await;
-        match self.log.backup(&*path).await {
+        match self.log.local_backup(&*path).await {
             Ok(_) => Reply::Done("OK"),
             Err(error) => Reply::Error(format!("ERR {error}")),
         }

@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use evc_cluster::{Addresses, Proxy, Server};
 
+use crate::monitor;
 use crate::store::Work;
 
 /// When replicas hand a slot of 2/3-consensus over to Paxos.
@@ -36,10 +37,9 @@ impl Cluster {
         let folder =
             std::env::temp_dir().join(format!("evc-kv-{}-faults-{name}", std::process::id()));
         std::fs::create_dir_all(folder.join("keys")).unwrap();
-        let key = include_str!("../../../keys/monitor.key");
-        std::fs::write(folder.join("keys/monitor.key"), key).unwrap();
+        std::fs::write(folder.join("keys/monitor.key"), monitor::PRIVATE).unwrap();
         // The addresses for clients are given with the others, so that all are different.
-        let text = include_str!("../../../roles.toml");
+        let text = monitor::with_own_key(include_str!("../../../roles.toml"));
         let usual = "limit = \"10\"\n";
         assert!(text.contains(usual));
         let text =

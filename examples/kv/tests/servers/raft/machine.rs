@@ -135,7 +135,10 @@ fn the_address_of_all_interfaces_works_without_ipv6() {
     compiler.args(["-shared", "-fPIC", "-o", "kernel.so", "kernel.c"]).current_dir(&machine.folder);
     assert!(compiler.status().unwrap().success());
     let listen = format!("--listen=[::]:{}", machine.port);
-    let (_server, mut client) = machine.start(&["env", "LD_PRELOAD=./kernel.so"], &[&listen]);
+    fs::write(machine.path("password"), "secret").unwrap();
+    let options = [&*listen, "--password-file=password"];
+    let (_server, mut client) = machine.start(&["env", "LD_PRELOAD=./kernel.so"], &options);
+    cmd("AUTH").arg("secret").exec(&mut client).unwrap();
     cmd("SET").arg("a").arg(1).exec(&mut client).unwrap();
 }
 

@@ -57,7 +57,7 @@ fn replace_a_lost_disk(site: &mut Site, host: &'static str) {
     load.assert_nothing_lost(site);
 }
 
-/// Replaces a server that has started on an empty disk, because its file still has `--found`.
+/// Replaces a server that has started on an empty disk, and was told to found a cluster.
 fn replace_after_a_start_with_found(site: &mut Site, host: &'static str) {
     let load = Load::start(site);
     site.kill(host);

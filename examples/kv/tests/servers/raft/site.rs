@@ -107,7 +107,7 @@ impl Site {
         self.folder.path().join(host).join("var/lib/kv").join(name)
     }
 
-    /// Starts the service of a host, with `mode` in place of `--found`.
+    /// Starts the service of a host, with `mode` in place of `--await-start`.
     pub fn start(&mut self, host: &'static str, mode: &str) {
         let machine = self.folder.path().join(host);
         let address = |port: &str| self.addresses[&(host, port)].clone();

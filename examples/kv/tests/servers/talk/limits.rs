@@ -121,7 +121,7 @@ fn clients_that_do_not_read_share_one_budget() {
 #[test]
 fn the_history_is_bounded_by_bytes() {
     for protocol in ["`paxos`", "`2/3`"] {
-        let options = [&PATIENT[..], &["--history-mib", "1"]].concat();
+        let options = [&PATIENT[..], &["--history-mib", "1", "--without-peers"]].concat();
         let mut machines = Machines::new("history", &addresses(), &options);
         machines.configure(|text| text.replace("`paxos`", protocol));
         for name in ["s1", "s2", "s4"] {
@@ -169,8 +169,9 @@ fn a_replica_that_is_left_behind_says_so_and_proposes_nothing() {
         }
         machines.start_all();
         until("s3 is not ready", || machines.is_unready("s3", "left behind"));
-        let log = machines.server("s3").log().unwrap();
-        assert!(log.contains("s3: left behind: it needs message "), "{log}");
+        until("the replica says what it needs", || {
+            machines.server("s3").log().unwrap().contains("s3: left behind: it needs message ")
+        });
         assert_eq!(get(&mut client(&machines, "s3")).unwrap_err().code(), Some("UNAVAILABLE"));
 
         machines.await_ticks("s3", 2);

@@ -20,6 +20,8 @@ use std::time::Duration;
 
 use evc_cluster::{Addresses, Server};
 
+use crate::monitor::with_own_key;
+
 /// The commit of the version that has written the data folders.
 const WRITER: &str = "0fb90244";
 
@@ -74,7 +76,7 @@ impl Stored {
         let listen = numbers.clone().map(|number| format!("# x{number} = \"127.0.0.1:1\"\n"));
         let config = folder.join("cluster.toml");
         let text = fs::read_to_string(&config).unwrap() + &listen.collect::<String>();
-        let all = Addresses::fresh(&text).unwrap();
+        let all = Addresses::fresh(&with_own_key(&text)).unwrap();
         fs::write(&config, all.text()).unwrap();
         let address = |number| all.of(&format!("# x{number}")).unwrap();
         let port = |number| address(number).rsplit_once(':').unwrap().1.parse().unwrap();
@@ -105,12 +107,13 @@ impl Stored {
         self.servers = (0..self.ports.len()).map(|number| self.server(number, program)).collect();
     }
 
-    /// Edits the configuration, kills a server, and starts it again.
+    /// Edits `patience` in the configuration, kills a server, and starts it again.
     pub fn reconfigure(&mut self, number: usize, program: &Path, old: &str, new: &str) {
         let config = self.folder.join("cluster.toml");
         let text = fs::read_to_string(&config).unwrap();
         assert!(text.contains(old), "{text}");
         fs::write(config, text.replace(old, new)).unwrap();
+        self.options = &["--change", "patience"];
         self.restart(number, program);
     }
 
