@@ -57,7 +57,7 @@ async fn add(cluster: &Cluster, server: &Server, helper: &Server) -> Option<Stri
 pub async fn keep_backups(cluster: Arc<Cluster>) {
     let Cluster { world, judge, .. } = &*cluster;
     let file = Path::new(OFFICE).join("backup");
-    let text = format!("[locations]\n{OFFICE} = \"{OFFICE}:1\"\n");
+    let text = format!("tls = false\n[locations]\n{OFFICE} = \"{OFFICE}:1\"\n");
     let config = Config::parse("office.toml", &text).expect("the configuration is right");
     loop {
         sleep(world.dice.millis(8000)).await;
@@ -69,8 +69,10 @@ pub async fn keep_backups(cluster: Arc<Cluster>) {
             continue;
         }
         world.disks.of(OFFICE).sync_millis = 20;
-        let rival = timeout(world.dice.millis(30), log.backup(&file));
-        if let (Err(failure), _) | (_, Ok(Err(failure))) = tokio::join!(log.backup(&file), rival) {
+        let rival = timeout(world.dice.millis(30), log.local_backup(&file));
+        if let (Err(failure), _) | (_, Ok(Err(failure))) =
+            tokio::join!(log.local_backup(&file), rival)
+        {
             let is_excused = cluster.servers.iter().any(|server| server.state().is_forged)
                 || timeout(600 * POLL, log.stopped()).await.is_ok();
             judge.require(is_excused, format_args!("a backup fails: {failure}"));

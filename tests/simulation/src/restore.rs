@@ -182,7 +182,7 @@ struct Founder {
 impl Founder {
     fn new(cluster: &Arc<Cluster>, name: &'static str, founders: &[&str]) -> Self {
         let lines: Vec<_> = founders.iter().map(|it| format!("{it} = \"{it}:6000\"")).collect();
-        let text = format!("[locations]\n{}", lines.join("\n"));
+        let text = format!("tls = false\n[locations]\n{}", lines.join("\n"));
         let config = Config::parse("restored.toml", &text).expect("the configuration is right");
         let list = cluster.world.dice.one_in(2).then(|| List::new(&cluster.judge, &Arc::default()));
         Self { cluster: Arc::clone(cluster), name, config, list }

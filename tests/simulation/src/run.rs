@@ -16,6 +16,7 @@ use crate::episodes;
 use crate::faults::{self, FAULTS, Fault, Weather};
 use crate::judge::{Coverage, Judge};
 use crate::kv::Workload;
+use crate::links;
 use crate::operator;
 use crate::restore;
 use crate::servers::{Cluster, End, POLL, Server};
@@ -48,8 +49,8 @@ fn runtime(seed: u64) -> Runtime {
 }
 
 /// Simulates and judges the run of a seed, in which clients call a cluster with faults for some
-/// time.
-pub fn simulate(seed: u64, fault_time: Duration) -> Outcome {
+/// time. If it `tests_links`, the cluster consists of plain nodes.
+pub fn simulate(seed: u64, fault_time: Duration, tests_links: bool) -> Outcome {
     let judge = Judge::default();
     let run = {
         let judge = judge.clone();
@@ -59,7 +60,11 @@ pub fn simulate(seed: u64, fault_time: Duration) -> Outcome {
             world.enter();
             runtime(seed).block_on(async {
                 begin_run();
-                live(world.clone(), judge, fault_time).await;
+                if tests_links {
+                    links::live(world.clone(), judge, fault_time).await;
+                } else {
+                    live(world.clone(), judge, fault_time).await;
+                }
                 world.dice.trace()
             })
         }

@@ -230,7 +230,10 @@ impl Cluster {
             let port = if other.name == server.name { server.state().port } else { FIRST_PORT };
             format!("{0} = \"{0}:{port}\"\n", other.name)
         };
-        let text = format!("[locations]\n{}", self.servers.iter().map(line).collect::<String>());
+        let text = format!(
+            "tls = false\n[locations]\n{}",
+            self.servers.iter().map(line).collect::<String>()
+        );
         Config::parse("cluster.toml", &text).expect("the configuration is right")
     }
 
