@@ -54,8 +54,8 @@ struct Machines {
     running: Vec<Machine>,
 }
 
-/// Runs three nodes with faults for `fault_time`, or with one that stays away.
-pub async fn live(world: World, judge: Judge, fault_time: Duration) {
+/// Runs three nodes with faults for `fault_time`, or for each 25th `seed` with one that stays away.
+pub async fn live(world: World, judge: Judge, fault_time: Duration, seed: u64) {
     let dice = world.dice.clone();
     for name in NAMES {
         fs::create_dir_all(name.as_ref()).expect("a new disk works");
@@ -68,7 +68,7 @@ pub async fn live(world: World, judge: Judge, fault_time: Duration) {
     let lived = async {
         machines.start_missing().await?;
         machines.await_delivery().await?;
-        if dice.one_in(25) {
+        if seed % 25 == 24 {
             return machines.outlast_absence().await;
         }
         let end = Instant::now() + fault_time;

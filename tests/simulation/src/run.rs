@@ -61,7 +61,7 @@ pub fn simulate(seed: u64, fault_time: Duration, tests_links: bool) -> Outcome {
             runtime(seed).block_on(async {
                 begin_run();
                 if tests_links {
-                    links::live(world.clone(), judge, fault_time).await;
+                    links::live(world.clone(), judge, fault_time, seed).await;
                 } else {
                     live(world.clone(), judge, fault_time).await;
                 }
