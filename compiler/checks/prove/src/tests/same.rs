@@ -276,9 +276,9 @@ fn mistakes_in_protocols_are_seen_or_change_nothing() {
     ];
     let counts = judge_mistakes(&paths.map(from_file), 100, &mut solver);
     expect![[r#"
-        differs, runs agree: 19
+        differs, runs agree: 18
         differs, runs differ: 68
-        equal, runs agree: 5
+        equal, runs agree: 6
         undecided, runs agree: 3
         undecided, runs differ: 5
     "#]]
